@@ -106,7 +106,7 @@ final class Handover {
                                 id,
                                 ownershipEpoch,
                                 deadlineNanos,
-                                partition,
+                                List.of(partition),
                                 cache,
                                 firstSlot,
                                 last.slot(),
@@ -117,10 +117,10 @@ final class Handover {
                                 KeyKind.ENTRY),
                         SyncReply.HeadsReply.class,
                         reply -> {
-                            Version cleared = reply.cleared();
-                            if (cleared != null) {
-                                missing.values().removeIf(version -> !version.isAfter(cleared));
-                            }
+                            reply.cleared()
+                                    .getFirst()
+                                    .ifPresent(
+                                            cleared -> missing.values().removeIf(version -> !version.isAfter(cleared)));
                             for (Head head : reply.heads()) {
                                 Version local = missing.get(head.key());
                                 if (local != null && !local.isAfter(head.version())) {
@@ -194,8 +194,7 @@ final class Handover {
                 .runFor(
                         range.cache(),
                         KeyKind.ENTRY,
-                        range.firstSlot(),
-                        lastSlot,
+                        context.scan().pagesOf(range.firstSlot(), lastSlot),
                         after,
                         () -> true,
                         entry -> !entry.key().cache().equals(range.cache())

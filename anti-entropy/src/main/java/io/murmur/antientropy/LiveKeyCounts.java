@@ -9,14 +9,21 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.KeyKind;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +39,15 @@ final class LiveKeyCounts implements CellObserver {
     /** Limits the scans of one request, so that it meets its deadline. Completed slots need no further scan. */
     static final long MAX_SCANNED_BYTES = 32 << 20;
 
-    private final SteppedScan scan;
+    /** Each step of a scan seeks in every SSTable. Counting does little for each entry, so it takes larger steps. */
+    static final int STEP_SCALE = 8;
+
+    private final CacheScan scan;
 
     /** The counts by cache and slot, least recently counted cache first. */
     private final LinkedHashMap<String, @Nullable SlotCount[]> byCache = new LinkedHashMap<>();
 
-    LiveKeyCounts(SteppedScan scan) {
+    LiveKeyCounts(CacheScan scan) {
         this.scan = scan;
     }
 
@@ -76,14 +86,17 @@ final class LiveKeyCounts implements CellObserver {
     /**
      * Counts keys. The result includes every write applied before the call, and may omit concurrent writes.
      *
+     * @param partitions the requested partitions of this shard
      * @param isActive polled during scans; returns false to cancel
-     * @param callback called once, possibly synchronously, with a null digest if the keys could not be counted
+     * @param callback called once, possibly synchronously, with the keys of each partition that the reply covers
      */
     void count(
+            Ring ring,
             SyncRequest.CountKeys request,
+            List<Integer> partitions,
             BooleanSupplier isActive,
-            BiConsumer<SteppedScan.Result, @Nullable KeySetDigest> callback) {
-        new Query(request, isActive, callback).resume(request.firstSlot());
+            BiConsumer<SteppedScan.Result, List<Optional<KeySetDigest>>> callback) {
+        new Query(ring, request, partitions).start(isActive, callback);
     }
 
     private @Nullable SlotCount[] slotsOf(String cache) {
@@ -98,87 +111,96 @@ final class LiveKeyCounts implements CellObserver {
         return slots;
     }
 
-    /** Sums the counts of a slot range, and scans each run of slots without a valid count. */
+    /** Sums the counts of each partition, and scans the slots without a valid count. */
     private final class Query {
+        private final Ring ring;
         private final SyncRequest.CountKeys request;
-        private final BooleanSupplier isActive;
-        private final BiConsumer<SteppedScan.Result, @Nullable KeySetDigest> callback;
+        private final List<Integer> partitions;
+        private final Sum[] byPartition;
+        /** The counts of the slots to scan, in ascending order. */
+        private final Map<Integer, SlotCount> scanned = new LinkedHashMap<>();
+
+        private long scannedBytes;
+
+        Query(Ring ring, SyncRequest.CountKeys request, List<Integer> partitions) {
+            this.ring = ring;
+            this.request = request;
+            this.partitions = partitions;
+            this.byPartition = new Sum[ring.partitions()];
+        }
+
+        void start(BooleanSupplier isActive, BiConsumer<SteppedScan.Result, List<Optional<KeySetDigest>>> callback) {
+            SlotSet toScan = addValidCounts();
+            if (toScan.isEmpty()) {
+                callback.accept(new SteppedScan.Result.Completed(), digestsBefore(Slots.COUNT));
+                return;
+            }
+            scan.run(ring, request.cache(), KeyKind.ENTRY, toScan, null, isActive, this::visit, (result, endSlot) -> {
+                scanned.forEach((slot, count) -> {
+                    if (slot < endSlot) {
+                        count.isComplete = true;
+                        byPartition[ring.partitionOf(slot)].add(count);
+                    }
+                });
+                List<Optional<KeySetDigest>> digests = digestsBefore(endSlot);
+                if (result instanceof SteppedScan.Result.Stopped) {
+                    digests.add(Optional.empty());
+                }
+                callback.accept(result, digests);
+            });
+        }
+
+        /** Adds up the valid counts, replaces the others with new ones, and returns the slots of those. */
+        private SlotSet addValidCounts() {
+            @Nullable SlotCount[] slots = slotsOf(request.cache());
+            BitSet toScan = new BitSet();
+            for (int partition : partitions) {
+                byPartition[partition] = new Sum();
+                int last = Math.min(request.lastSlot(), ring.lastSlot(partition));
+                for (int slot = Math.max(request.firstSlot(), ring.firstSlot(partition)); slot <= last; slot++) {
+                    SlotCount count = slots[slot];
+                    if (count != null && count.isValidAt(request.wallMillis())) {
+                        byPartition[partition].add(count);
+                    } else {
+                        slots[slot] = new SlotCount();
+                        scanned.put(slot, slots[slot]);
+                        toScan.set(slot);
+                    }
+                }
+            }
+            return SlotSet.of(toScan);
+        }
+
+        private boolean visit(KeyedCell entry) {
+            if (entry.key().isEntry()) {
+                Objects.requireNonNull(scanned.get(entry.key().slot())).addScanned(entry, request.wallMillis());
+            }
+            scannedBytes += WireBytes.of(entry);
+            return scannedBytes <= MAX_SCANNED_BYTES;
+        }
+
+        private List<Optional<KeySetDigest>> digestsBefore(int endSlot) {
+            return partitions.stream()
+                    .takeWhile(partition -> ring.lastSlot(partition) < endSlot)
+                    .map(partition -> byPartition[partition].digest())
+                    .collect(Collectors.toCollection(ArrayList::new));
+        }
+    }
+
+    /** The sum of the counts of a partition's slots. */
+    private static final class Sum {
         private long keys;
         private long sum;
         private boolean needsRead;
-        private long scannedBytes;
-        private int lastScannedSlot;
 
-        Query(
-                SyncRequest.CountKeys request,
-                BooleanSupplier isActive,
-                BiConsumer<SteppedScan.Result, @Nullable KeySetDigest> callback) {
-            this.request = request;
-            this.isActive = isActive;
-            this.callback = callback;
-        }
-
-        void resume(int from) {
-            @Nullable SlotCount[] slots = slotsOf(request.cache());
-            for (int slot = from; slot <= request.lastSlot() && !needsRead; slot++) {
-                SlotCount count = ifValid(slots[slot]);
-                if (count == null) {
-                    recount(slots, slot);
-                    return;
-                }
-                add(count);
-            }
-            callback.accept(new SteppedScan.Result.Completed(), needsRead ? null : new KeySetDigest(keys, sum));
-        }
-
-        private @Nullable SlotCount ifValid(@Nullable SlotCount count) {
-            return count != null && count.isValidAt(request.wallMillis()) ? count : null;
-        }
-
-        private void add(SlotCount count) {
+        void add(SlotCount count) {
             keys += count.keys;
             sum += count.sum;
             needsRead |= count.keysToRead > 0;
         }
 
-        private void recount(@Nullable SlotCount[] slots, int first) {
-            List<SlotCount> counts = new ArrayList<>();
-            for (int slot = first; slot <= request.lastSlot() && ifValid(slots[slot]) == null; slot++) {
-                counts.add(new SlotCount());
-                slots[slot] = counts.getLast();
-            }
-            int next = first + counts.size();
-            lastScannedSlot = first;
-            scan.runFor(
-                    request.cache(),
-                    KeyKind.ENTRY,
-                    first,
-                    next - 1,
-                    null,
-                    isActive,
-                    entry -> visit(entry, counts.get(entry.key().slot() - first)),
-                    end -> {
-                        boolean isCompleted = end instanceof SteppedScan.Result.Completed;
-                        for (SlotCount count : isCompleted ? counts : counts.subList(0, lastScannedSlot - first)) {
-                            count.isComplete = true;
-                            add(count);
-                        }
-                        if (isCompleted) {
-                            resume(next);
-                        } else {
-                            callback.accept(end, null);
-                        }
-                    });
-        }
-
-        private boolean visit(KeyedCell entry, SlotCount count) {
-            Key key = entry.key();
-            if (key.isEntryOf(request.cache())) {
-                count.addScanned(entry, request.wallMillis());
-            }
-            lastScannedSlot = key.slot();
-            scannedBytes += WireBytes.of(entry);
-            return scannedBytes <= MAX_SCANNED_BYTES;
+        Optional<KeySetDigest> digest() {
+            return needsRead ? Optional.empty() : Optional.of(new KeySetDigest(keys, sum));
         }
     }
 

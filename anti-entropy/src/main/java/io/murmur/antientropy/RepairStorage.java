@@ -3,6 +3,7 @@ package io.murmur.antientropy;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
@@ -22,6 +23,7 @@ public record RepairStorage(
         Storage storage,
         PurgeBoundaries purgeBoundaries,
         Rebuild rebuild,
+        RangeTombstones rangeTombstones,
         PaxosPromises promises,
         Consumer<CellObserver> observerRegistry) {
 

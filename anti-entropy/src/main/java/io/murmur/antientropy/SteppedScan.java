@@ -29,9 +29,18 @@ final class SteppedScan {
 
     private final Cells cells;
     private final Timers timers;
+    private final int maxEntries;
+    private final long stepBytes;
     private int stepEntries = 8;
 
     SteppedScan(Cells cells, Timers timers) {
+        this(cells, timers, 1);
+    }
+
+    /** Creates a scan whose steps may be {@code scale} times as large as usual. */
+    SteppedScan(Cells cells, Timers timers, int scale) {
+        this.maxEntries = scale * MAX_ENTRIES;
+        this.stepBytes = scale * STEP_BYTES;
         this.cells = cells;
         this.timers = timers;
     }
@@ -40,6 +49,12 @@ final class SteppedScan {
     @FunctionalInterface
     interface Cells {
         void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
+    }
+
+    /** Reads the pages of one scan. */
+    @FunctionalInterface
+    interface Pages {
+        void read(@Nullable Key after, int limit, Consumer<ScanOutcome> callback);
     }
 
     /** The result of a scan. */
@@ -63,10 +78,10 @@ final class SteppedScan {
 
     /** Adjusts the step size, given the entry count and size of the last step. */
     void adjustStepSize(int entries, long bytes) {
-        if (bytes > STEP_BYTES) {
-            stepEntries = (int) Math.max(1, stepEntries * STEP_BYTES / bytes);
-        } else if (entries >= stepEntries && bytes < STEP_BYTES / 2) {
-            stepEntries = Math.min(MAX_ENTRIES, stepEntries * 2);
+        if (bytes > stepBytes) {
+            stepEntries = (int) Math.max(1, stepEntries * stepBytes / bytes);
+        } else if (entries >= stepEntries && bytes < stepBytes / 2) {
+            stepEntries = Math.min(maxEntries, stepEntries * 2);
         }
     }
 
@@ -85,7 +100,12 @@ final class SteppedScan {
             BooleanSupplier isActive,
             Predicate<KeyedCell> visitor,
             Consumer<Result> callback) {
-        step(firstSlot, lastSlot, after, UnaryOperator.identity(), isActive, visitor, callback);
+        step(pagesOf(firstSlot, lastSlot), after, UnaryOperator.identity(), isActive, visitor, callback);
+    }
+
+    /** Returns the pages of all cells in the slots {@code firstSlot..lastSlot}. */
+    Pages pagesOf(int firstSlot, int lastSlot) {
+        return (after, limit, callback) -> cells.scan(firstSlot, lastSlot, after, limit, callback);
     }
 
     /**
@@ -95,8 +115,7 @@ final class SteppedScan {
     void runFor(
             String cache,
             KeyKind kind,
-            int firstSlot,
-            int lastSlot,
+            Pages pages,
             @Nullable Key after,
             BooleanSupplier isActive,
             Predicate<KeyedCell> visitor,
@@ -110,12 +129,11 @@ final class SteppedScan {
                     ? Key.inSlot(cache, KeyKind.of(previousKind), last.slot(), "")
                     : last;
         };
-        step(firstSlot, lastSlot, after, seek, isActive, visitor, callback);
+        step(pages, after, seek, isActive, visitor, callback);
     }
 
     private void step(
-            int firstSlot,
-            int lastSlot,
+            Pages pages,
             @Nullable Key after,
             UnaryOperator<Key> seek,
             BooleanSupplier isActive,
@@ -125,7 +143,7 @@ final class SteppedScan {
             callback.accept(new Result.Cancelled());
             return;
         }
-        cells.scan(firstSlot, lastSlot, after, stepEntries, outcome -> {
+        pages.read(after, stepEntries, outcome -> {
             switch (outcome) {
                 case ScanOutcome.Refused refused ->
                     callback.accept(new Result.Refused(refused.fault(), refused.detail()));
@@ -145,8 +163,7 @@ final class SteppedScan {
                         return;
                     }
                     Key last = seek.apply(entries.getLast().key());
-                    timers.after(
-                            Duration.ZERO, () -> step(firstSlot, lastSlot, last, seek, isActive, visitor, callback));
+                    timers.after(Duration.ZERO, () -> step(pages, last, seek, isActive, visitor, callback));
                 }
             }
         });

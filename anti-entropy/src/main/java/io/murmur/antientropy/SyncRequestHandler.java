@@ -1,19 +1,16 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
@@ -21,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +53,7 @@ final class SyncRequestHandler {
     private final SyncSettings settings;
     private final SlotDigestProvider summaries;
     private final SteppedScan scan;
+    private final CacheScan cacheScan;
     private final LiveKeyCounts keyCounts;
     private final ReplicationFactors replicas;
     private final RepairWriter writer;
@@ -78,6 +77,7 @@ final class SyncRequestHandler {
     SyncRequestHandler(
             SyncContext context,
             SteppedScan scan,
+            CacheScan cacheScan,
             LiveKeyCounts keyCounts,
             RepairListener repairListener,
             SyncCounters counters) {
@@ -87,6 +87,7 @@ final class SyncRequestHandler {
         this.replicas = context.replicas();
         this.writer = context.writer();
         this.scan = scan;
+        this.cacheScan = cacheScan;
         this.keyCounts = keyCounts;
         this.repairListener = repairListener;
         this.counters = counters;
@@ -104,15 +105,16 @@ final class SyncRequestHandler {
             counters.add(SyncCounter.REQUESTS_EXPIRED, 1);
             return;
         }
-        if (request.partition() >= ring.partitions()) {
-            reject(from, request, new Failure.BadRequest("there is no partition " + request.partition()));
+        List<Integer> partitions = partitionsOf(request);
+        if (partitions.getLast() >= ring.partitions()) {
+            reject(from, request, new Failure.BadRequest("there is no partition " + partitions.getLast()));
             return;
         }
         long since = epochOf(ring, request);
         if (request.epoch() > since) {
             environment.ring().fetchNewerFrom(from);
             park(from, request);
-        } else if (request.epoch() < since || !ring.isOwner(environment.self(), request.partition(), ring.replicas())) {
+        } else if (request.epoch() < since || !ownsAll(ring, partitions)) {
             reject(from, request, new Failure.StaleRing(ring.epoch(), Failure.Effect.NONE));
         } else {
             Failure failure = validate(ring, request, maxPurgeBoundary());
@@ -127,6 +129,15 @@ final class SyncRequestHandler {
         }
     }
 
+    /** Returns the partitions whose owners must be the same for the sender and this node. */
+    private static List<Integer> partitionsOf(SyncRequest request) {
+        return request instanceof SyncRequest.KeysRequest keys ? keys.partitions() : List.of(request.partition());
+    }
+
+    private boolean ownsAll(Ring ring, List<Integer> partitions) {
+        return partitions.stream().allMatch(one -> ring.isOwner(environment.self(), one, ring.replicas()));
+    }
+
     /** Returns the epoch that the request must carry if its sender has the same view of the ring. */
     private static long epochOf(Ring ring, SyncRequest request) {
         return switch (request) {
@@ -138,8 +149,7 @@ final class SyncRequestHandler {
             case SyncRequest.SlotVersions m -> ring.ownershipEpoch(m.partition());
             case SyncRequest.Cells m -> ring.ownershipEpoch(m.partition());
             case SyncRequest.Push m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.Heads m -> ring.ownershipEpoch(m.partition());
-            case SyncRequest.CountKeys m -> ring.ownershipEpoch(m.partition());
+            case SyncRequest.KeysRequest m -> ring.ownershipEpoch(m.partitions());
         };
     }
 
@@ -154,9 +164,10 @@ final class SyncRequestHandler {
         boolean fits = switch (request) {
             case SyncRequest.NextEntries m ->
                 first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
-            case SyncRequest.Heads m -> first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
-            case SyncRequest.CountKeys m ->
-                first <= m.firstSlot() && m.firstSlot() <= m.lastSlot() && m.lastSlot() <= last;
+            case SyncRequest.KeysRequest m ->
+                m.firstSlot() <= m.lastSlot()
+                        && ring.partitionOf(m.firstSlot()) == m.partition()
+                        && ring.partitionOf(m.lastSlot()) == m.partitions().getLast();
             case SyncRequest.Roots m -> m.roots().stream().allMatch(root -> root.partition() < ring.partitions());
             case SyncRequest.SlotDigests ignored -> true;
             case SyncRequest.LeafDigests m -> first <= m.slot() && m.slot() <= last;
@@ -187,7 +198,7 @@ final class SyncRequestHandler {
     }
 
     private static boolean isListing(SyncRequest request) {
-        return request instanceof SyncRequest.Heads || request instanceof SyncRequest.CountKeys;
+        return request instanceof SyncRequest.KeysRequest;
     }
 
     private void count(SyncRequest request, int delta) {
@@ -431,52 +442,58 @@ final class SyncRequestHandler {
                     end -> sendPage(end, more -> new SyncReply.Entries(request.id(), epoch(), page.items(), more)));
         }
 
+        /** Identifies this shard in the reply to a request. */
+        private SyncReply.Shard shardFor(SyncRequest.KeysRequest m) {
+            return m.partitions().size() == 1
+                    ? SyncReply.Shard.ONLY
+                    : new SyncReply.Shard(settings.shard(), settings.shards());
+        }
+
         /**
-         * Replies with one page of a cache's keys and the version of the cache's last clear. Reads that version first,
-         * so that the page never includes a key that the reported clear removed.
+         * Replies with one page of a cache's keys, and with the version of the cache's last clear in each partition.
          */
         private void heads(SyncRequest.Heads m) {
             Ring ring = environment.ring().current();
-            int first = ring.firstSlot(m.partition());
-            Key rangeTombstone = RangeTombstone.key(m.cache(), first, first + ring.slotsPerPartition() - 1);
-            environment.storage().read(rangeTombstone, outcome -> {
-                switch (outcome) {
-                    case ReadOutcome.Found found ->
-                        heads(m, found.cell() instanceof Cell.Live clear ? clear.version() : null);
-                    case ReadOutcome.Refused refused -> end(refused(refused.fault(), refused.detail()));
-                }
-            });
-        }
-
-        private void heads(SyncRequest.Heads m, @Nullable Version cleared) {
+            List<Integer> partitions = shardFor(m).select(m.partitions());
             BoundedPage<Head> page = new BoundedPage<>(settings.pageBytes());
             Glob glob = m.pattern() == null ? null : new Glob(m.pattern());
-            scan.runFor(
+            cacheScan.run(
+                    ring,
                     m.cache(),
                     m.kind(),
-                    m.firstSlot(),
-                    m.lastSlot(),
+                    ring.slotsOf(partitions).within(m.firstSlot(), m.lastSlot()),
                     m.after(),
                     this::isActive,
-                    entry -> {
-                        Key key = entry.key();
-                        if (!key.cache().equals(m.cache()) || (key.kind() != m.kind() && !key.isEntry())) {
-                            return true;
-                        }
-                        if (key.kind() != m.kind() || (glob != null && !glob.matches(key.bytes()))) {
-                            return skipUnmatched(entry, page, m.limit());
-                        }
-                        Head head = Head.of(entry);
-                        if (m.changedSinceMillis() != 0
-                                && !head.isChangedSince(
-                                        m.changedSinceMillis(),
-                                        environment.clock().wallMillis())) {
-                            return true;
-                        }
-                        return page.size() < m.limit() && page.offer(head, WireBytes.of(head));
-                    },
-                    end -> sendPage(
-                            end, more -> new SyncReply.HeadsReply(request.id(), epoch(), cleared, page.items(), more)));
+                    entry -> offer(entry, m, glob, page),
+                    (end, endSlot) -> sendPage(end, more -> {
+                        List<Optional<Version>> cleared = partitions.stream()
+                                .takeWhile(one -> more ? ring.firstSlot(one) <= endSlot : ring.lastSlot(one) < endSlot)
+                                .map(one -> Optional.ofNullable(environment
+                                        .replica()
+                                        .rangeTombstones()
+                                        .clearedUpTo(m.cache(), ring.firstSlot(one))))
+                                .toList();
+                        return new SyncReply.HeadsReply(
+                                request.id(), epoch(), shardFor(m), cleared, page.items(), more);
+                    }));
+        }
+
+        /** Adds an entry to the page if the request selects it, and returns whether the listing continues. */
+        private boolean offer(KeyedCell entry, SyncRequest.Heads m, @Nullable Glob glob, BoundedPage<Head> page) {
+            Key key = entry.key();
+            if (key.kind() != m.kind() && !key.isEntry()) {
+                return true;
+            }
+            if (key.kind() != m.kind() || (glob != null && !glob.matches(key.bytes()))) {
+                return skipUnmatched(entry, page, m.limit());
+            }
+            Head head = Head.of(entry);
+            if (m.changedSinceMillis() != 0
+                    && !head.isChangedSince(
+                            m.changedSinceMillis(), environment.clock().wallMillis())) {
+                return true;
+            }
+            return page.size() < m.limit() && page.offer(head, WireBytes.of(head));
         }
 
         /** Returns whether the listing continues. If not, the page ends with a key after which the next one resumes. */
@@ -494,9 +511,12 @@ final class SyncRequestHandler {
 
         private void countKeys(SyncRequest.CountKeys m) {
             keyCounts.count(
+                    environment.ring().current(),
                     m,
+                    shardFor(m).select(m.partitions()),
                     this::isActive,
-                    (end, live) -> sendPage(end, more -> new SyncReply.KeysCounted(request.id(), epoch(), live)));
+                    (end, live) ->
+                            sendPage(end, more -> new SyncReply.KeysCounted(request.id(), epoch(), shardFor(m), live)));
         }
 
         private void slotDigests(SyncRequest.SlotDigests m) {
@@ -573,7 +593,7 @@ final class SyncRequestHandler {
 
         private void end(SyncReply reply) {
             count(request, -1);
-            if (environment.ring().current().ownershipEpoch(request.partition()) > request.epoch()) {
+            if (environment.ring().current().ownershipEpoch(partitionsOf(request)) > request.epoch()) {
                 // A replication factor may have changed during the scan, so the reply may lack a cache.
                 reject(from, request, new Failure.StaleRing(epoch(), Failure.Effect.NONE));
             } else {

@@ -52,7 +52,11 @@ public final class SyncShard {
         SteppedScan damageTolerantScan = new SteppedScan(environment.replica()::scan, environment.timers());
         SteppedScan intactScan = new SteppedScan(environment.storage()::scan, environment.timers());
         this.cachedDigests = new CachedSlotDigests(intactScan, replicas);
-        this.keyCounts = new LiveKeyCounts(intactScan);
+        CacheScan cacheScan = new CacheScan(intactScan, environment.storage()::scanCache, environment.clock());
+        SteppedScan countingScan =
+                new SteppedScan(environment.storage()::scan, environment.timers(), LiveKeyCounts.STEP_SCALE);
+        this.keyCounts =
+                new LiveKeyCounts(new CacheScan(countingScan, environment.storage()::scanCache, environment.clock()));
         this.context = new SyncContext(
                 environment.withRing(new RefreshingRingSource(environment.ring())),
                 settings,
@@ -66,7 +70,7 @@ public final class SyncShard {
                 new ScannedSlotDigests(damageTolerantScan, replicas),
                 counters);
         this.scheduler = new RepairScheduler(context, listener);
-        this.source = new SyncRequestHandler(context, intactScan, keyCounts, scheduler, counters);
+        this.source = new SyncRequestHandler(context, intactScan, cacheScan, keyCounts, scheduler, counters);
         this.rebuilds = new PartitionRebuilder(context, this::catchUp);
         environment.replica().observerRegistry().accept(cachedDigests.and(keyCounts));
     }

@@ -67,7 +67,7 @@ final class WireBytes {
             case SyncReply.RootsReply m ->
                 (long) PER_PARTITION * (m.equal().size() + m.different().size());
             case SyncReply.Purged m -> (long) PER_PARTITION * m.partitions().size();
-            case SyncReply.KeysCounted ignored -> PER_SLOT_DIGEST;
+            case SyncReply.KeysCounted m -> (long) PER_SLOT_DIGEST * m.covered();
             case SyncReply.PushAck ignored -> 0;
             case SyncReply.Refused ignored -> 0;
         };

@@ -7,6 +7,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.KeyKind;
@@ -35,10 +36,24 @@ class LiveKeyCountsTest {
     private final TreeMap<Key, Cell> cells = new TreeMap<>();
     private final List<Runnable> tasks = new ArrayList<>();
     private final Random random = new Random(1);
-    private final LiveKeyCounts counts = new LiveKeyCounts(new SteppedScan(this::scan, (delay, task) -> {
+    private final SteppedScan steps = new SteppedScan(this::scan, (delay, task) -> {
         tasks.add(task);
         return () -> {};
-    }));
+    });
+    private final LiveKeyCounts counts = new LiveKeyCounts(new CacheScan(
+            steps,
+            (cache, slots, after, limit, callback) -> scan(slots.first(), slots.last(), after, limit, callback),
+            new Clock() {
+                @Override
+                public long monotonicNanos() {
+                    return 0;
+                }
+
+                @Override
+                public long wallMillis() {
+                    return 0;
+                }
+            }));
     private int scans;
     private @Nullable KeySetDigest result;
 
@@ -59,7 +74,7 @@ class LiveKeyCountsTest {
                     cells.remove(key);
                     counts.changed(key.slot(), key.slot());
                 }
-                case 5 -> counts.count(request("cache", now), () -> true, (end, live) -> {});
+                case 5 -> counts.count(Rings.THREE, request("cache", now), List.of(0), () -> true, (end, live) -> {});
                 case 6 -> assertThat(count("cache", now)).isEqualTo(expected(now));
                 default -> runOneTask();
             }
@@ -137,12 +152,14 @@ class LiveKeyCountsTest {
     }
 
     private static SyncRequest.CountKeys request(String cache, long now) {
-        return new SyncRequest.CountKeys(1, 1, 0, 0, cache, 0, LAST_SLOT, now);
+        return new SyncRequest.CountKeys(1, 1, 0, List.of(0), cache, 0, LAST_SLOT, now);
     }
 
     private @Nullable KeySetDigest count(String cache, long now) {
         result = new KeySetDigest(-1, 0);
-        counts.count(request(cache, now), () -> true, (end, live) -> result = live);
+        counts.count(Rings.THREE, request(cache, now), List.of(0), () -> true, (end, live) -> {
+            result = live.getFirst().orElse(null);
+        });
         while (!tasks.isEmpty()) {
             runOneTask();
         }

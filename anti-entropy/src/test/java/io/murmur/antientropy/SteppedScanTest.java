@@ -38,18 +38,17 @@ class SteppedScanTest {
     private List<Key> scanFor(String cache) {
         List<Key> visited = new ArrayList<>();
         List<SteppedScan.Result> results = new ArrayList<>();
-        new SteppedScan(
-                        sync.storage(Rings.A)::scan,
-                        Objects.requireNonNull(sync.environment.get(Rings.A)).timers())
-                .runFor(
-                        cache,
-                        KeyKind.ENTRY,
-                        0,
-                        Slots.COUNT - 1,
-                        null,
-                        () -> true,
-                        entry -> visited.add(entry.key()),
-                        results::add);
+        SteppedScan scan = new SteppedScan(
+                sync.storage(Rings.A)::scan,
+                Objects.requireNonNull(sync.environment.get(Rings.A)).timers());
+        scan.runFor(
+                cache,
+                KeyKind.ENTRY,
+                scan.pagesOf(0, Slots.COUNT - 1),
+                null,
+                () -> true,
+                entry -> visited.add(entry.key()),
+                results::add);
         sync.await(() -> !results.isEmpty(), Duration.ofMinutes(1));
         return visited;
     }

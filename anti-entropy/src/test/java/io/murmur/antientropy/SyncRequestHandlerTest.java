@@ -142,7 +142,8 @@ class SyncRequestHandlerTest {
                         sent.add(message);
                     },
                     new PeerCalls(0, rings, new Random(1)),
-                    new RepairStorage(storage, purging, purging.rebuild(), new FakePromises(), observer -> {}),
+                    new RepairStorage(
+                            storage, purging, purging.rebuild(), (cache, slot) -> null, new FakePromises(), observer -> {}),
                     node -> true,
                     new Random(1),
                     rings),
@@ -370,7 +371,7 @@ class SyncRequestHandlerTest {
                 ++lastId,
                 ring.ownershipEpoch(partition),
                 Long.MAX_VALUE,
-                partition,
+                List.of(partition),
                 cache,
                 firstSlot,
                 lastSlot,
@@ -431,7 +432,7 @@ class SyncRequestHandlerTest {
         long epoch = ring.ownershipEpoch(partition);
 
         SyncReply.HeadsReply reply = headsOf(new SyncRequest.Heads(
-                1, epoch, Long.MAX_VALUE, partition, cache, firstSlot, lastSlot, null, 10, 0, null, KeyKind.SCRIPT));
+                1, epoch, Long.MAX_VALUE, List.of(partition), cache, firstSlot, lastSlot, null, 10, 0, null, KeyKind.SCRIPT));
 
         assertThat(reply.heads()).extracting(SyncReply.Head::key).containsExactly(script);
         assertThat(storage.limits).hasSize(2);

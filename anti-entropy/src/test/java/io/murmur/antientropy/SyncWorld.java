@@ -119,6 +119,7 @@ final class SyncWorld {
                 mutant == SyncMutant.DIGESTS_IGNORE_TOMBSTONES ? SyncMutants.withoutTombstones(storage) : storage,
                 simulated,
                 simulated.rebuild(storage),
+                (cache, slot) -> null,
                 promises.computeIfAbsent(id, none -> new FakePromises()),
                 simulated::observe);
         RingSource ring = new RingSource() {

@@ -52,6 +52,8 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.QuorumShard;
+import io.murmur.quorum.read.CountCall;
+import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.storage.ReplicaStore;
@@ -576,8 +578,7 @@ public final class Engine implements Receiver {
             case TransactionMessage.Progress progress -> routeReply(from, progress);
             case SyncRequest request -> {
                 if (ring() != null) {
-                    EngineShard shard = shards.get(request.partition() % shards.size());
-                    shard.loop().run(() -> shard.sync().receive(from, request));
+                    router.serve(from, request);
                 }
             }
             case SyncReply reply -> routeReply(from, reply);
@@ -687,12 +688,21 @@ public final class Engine implements Receiver {
     }
 
     /**
-     * Lists the keys in a range of slots that belong to one shard; see {@link QuorumShard#keys}.
+     * Lists one page of keys; see {@link QuorumShard#keys}.
      *
      * @param callerLoop the caller's event loop, which runs the callback
      */
     public void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
-        router.keys(call, callerLoop, callback);
+        router.scanningShard(call.slots()).keys(call, callerLoop, callback);
+    }
+
+    /**
+     * Counts keys; see {@link QuorumShard#countKeys}.
+     *
+     * @param callerLoop the caller's event loop, which runs the callback
+     */
+    public void countKeys(CountCall call, Executor callerLoop, Consumer<CountOutcome> callback) {
+        router.scanningShard(call.slots()).countKeys(call, callerLoop, callback);
     }
 
     /** Runs an action on the control thread with the tracker that produces invalidations for client-side caches. */

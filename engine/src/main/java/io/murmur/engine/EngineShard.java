@@ -161,6 +161,7 @@ public final class EngineShard {
                                 storage,
                                 store.purgeBoundaries(index),
                                 store.rebuild(index),
+                                store.rangeTombstones(),
                                 quorum.promises(),
                                 observer -> store.observe(
                                         index,
@@ -208,13 +209,13 @@ public final class EngineShard {
         run(operation, request.sinceNanos(), callerLoop, callback, done -> quorum.submit(request, done));
     }
 
-    /** Lists keys of this shard; see {@link QuorumShard#keys}. Thread-safe. */
+    /** Lists keys; see {@link QuorumShard#keys}. Thread-safe. */
     void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
         run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.keys(call, done));
     }
 
-    /** Counts keys of this shard; see {@link QuorumShard#countKeys}. Thread-safe. */
-    public void countKeys(CountCall call, Executor callerLoop, Consumer<CountOutcome> callback) {
+    /** Counts keys; see {@link QuorumShard#countKeys}. Thread-safe. */
+    void countKeys(CountCall call, Executor callerLoop, Consumer<CountOutcome> callback) {
         run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.countKeys(call, done));
     }
 

@@ -5,12 +5,14 @@ import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -229,19 +231,27 @@ final class ShardRouter {
                 : keys.stream().filter(key -> shardOf(key).equals(shard)).toList();
     }
 
-    /**
-     * Lists keys on the shard that owns the requested slots.
-     *
-     * @param callerLoop the caller's event loop, which runs the callback
-     */
-    void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
-        shards.get(shardOfSlot.applyAsInt(call.firstSlot())).keys(call, callerLoop, callback);
+    /** Passes a peer's request to each shard that has some of its partitions. */
+    void serve(NodeId from, SyncRequest request) {
+        List<Integer> partitions = request instanceof SyncRequest.KeysRequest keys
+                ? keys.partitions()
+                : List.of(request.partition());
+        for (EngineShard shard : shards) {
+            if (partitions.stream().anyMatch(partition -> partition % shards.size() == shard.index())) {
+                shard.loop().run(() -> shard.sync().receive(from, request));
+            }
+        }
     }
 
-    /**
-     * Lists one page of keys for a client. A page covers at most one partition, so all its keys share the same
-     * replicas.
-     */
+    /** Returns the shard that coordinates a listing or a count: the caller's own if it has one. */
+    EngineShard scanningShard(SlotSet slots) {
+        return shards.stream()
+                .filter(shard -> shard.loop().isCurrent())
+                .findAny()
+                .orElseGet(() -> shards.get(slots.first() % shards.size()));
+    }
+
+    /** Lists one page of keys for a client. */
     private void keys(ClientRequest.GetKeys request, Executor callerLoop, Consumer<ClientReply> reply) {
         Ring currentRing = ring.get();
         if (currentRing == null || request.slot() >= Slots.COUNT) {
@@ -251,12 +261,13 @@ final class ShardRouter {
             reply.accept(new ClientReply.One(request.id(), 0, new ClientReply.Failed(failure)));
             return;
         }
-        int first = currentRing.firstSlot(currentRing.partitionOf(request.slot()));
-        int next = first + currentRing.slotsPerPartition();
+        int rangeSlots = request.prefix() == null
+                ? Slots.COUNT
+                : Slots.COUNT / Math.min(ClientRequest.PREFIX_RANGES, currentRing.partitions());
+        int endSlot = (request.slot() / rangeSlots + 1) * rangeSlots;
         KeysCall call = new KeysCall(
                 request.cache(),
-                first,
-                next - 1,
+                SlotSet.range(request.slot(), endSlot - 1),
                 request.after(),
                 request.limit(),
                 request.level(),
@@ -264,13 +275,12 @@ final class ShardRouter {
                 request.changedSinceMillis(),
                 request.prefix() == null ? null : Glob.prefixPattern(request.prefix()),
                 KeyKind.ENTRY);
-        keys(call, callerLoop, outcome -> {
+        scanningShard(call.slots()).keys(call, callerLoop, outcome -> {
             ClientReply.Result result = switch (outcome) {
                 case KeysOutcome.ListedKeys page -> {
                     List<Key> keys = request.prefix() == null ? page.live() : page.startingWith(request.prefix());
-                    yield page.last() != null
-                            ? new ClientReply.Keys(keys, first, page.last())
-                            : new ClientReply.Keys(keys, next < Slots.COUNT ? next : ClientReply.Keys.NO_SLOT, null);
+                    int next = Math.min(page.rest().first(), endSlot);
+                    yield new ClientReply.Keys(keys, next < Slots.COUNT ? next : ClientReply.Keys.NO_SLOT, page.last());
                 }
                 case KeysOutcome.Failed failed -> new ClientReply.Failed(failed.failure());
             };

@@ -29,6 +29,7 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
+import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -87,20 +88,15 @@ public final class QuorumShard {
         HybridClock hybridClock = new HybridClock(environment.self(), environment.clock(), settings.maxClockDrift());
         hybridClock.observe(new Version(greatestTimestamp, environment.self()));
         this.replica = new Replica(environment, settings, hybridClock, counters, greatestTimestamp, greatestPromise);
-        this.context = new CallContext(
-                environment,
-                settings,
-                hybridClock,
-                replica,
-                counters,
-                (key, request, callback) -> router().route(key, request, callback));
+        RequestRouter localRouter = (key, request, callback) -> router().route(key, request, callback);
+        this.context = new CallContext(environment, settings, hybridClock, replica, counters, localRouter);
         this.clockGate = context.clockGate();
         this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
         this.transactions = new TransactionCoordinator(context, this::router, this::sendBatches);
         ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
         this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
-        this.keyScanner = new KeyScanner(context, this::coordinate);
+        this.keyScanner = new KeyScanner(context, localRouter);
     }
 
     /** Sets the route to the shards of this node. Call it before the first request. */
@@ -286,7 +282,7 @@ public final class QuorumShard {
         }
     }
 
-    /** Counts a cache's keys in a slot range. Calls {@code callback} exactly once, possibly before returning. */
+    /** Counts a cache's keys. Calls {@code callback} exactly once, possibly before returning. */
     public void countKeys(CountCall call, Consumer<CountOutcome> callback) {
         if (clockGate.mustDelay()) {
             clockGate.delay(() -> countKeys(call, callback));

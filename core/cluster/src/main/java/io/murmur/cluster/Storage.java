@@ -3,6 +3,7 @@ package io.murmur.cluster;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,17 @@ public interface Storage {
      * @param limit the maximum number of entries
      */
     void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
+
+    /**
+     * Like {@link #scan}, but may omit the keys of other caches and slots. The caller must ignore any that remain,
+     * because their cells may be wrong. To bound the work for a page, an absent key may be reported as a tombstone with
+     * {@link io.murmur.model.Version#ZERO}.
+     *
+     * @param slots at least one slot of this shard, and none of another
+     */
+    default void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        scan(slots.first(), slots.last(), after, limit, callback);
+    }
 
     /** Returns the access counters that eviction uses. */
     default AccessCounters uses() {

@@ -27,6 +27,12 @@ public sealed interface ClientRequest extends Message.Request {
     /** Maximum number of keys in the reply to one {@link GetKeys}. */
     int MAX_LISTED_KEYS = 1 << 12;
 
+    /**
+     * The number of equal slot ranges that a client can list concurrently with a prefix: the reply to such a
+     * {@link GetKeys} stays within one range. With fewer partitions, each partition is a range.
+     */
+    int PREFIX_RANGES = 16;
+
     /** Returns the requested consistency level, or null for the default or if the request has none. */
     default @Nullable Consistency level() {
         return null;
@@ -365,11 +371,11 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /**
-     * Lists one page of a cache's keys, partition by partition. The result is a {@link ClientReply.Keys} or a failure.
+     * Lists one page of a cache's keys, in key order. The result is a {@link ClientReply.Keys} or a failure.
      *
-     * @param slot a slot of the partition to list; 0 for the first page
+     * @param slot the slot at which to start; 0 for the first page
      * @param after the exclusive start key, or null to start at the first key
-     * @param limit the approximate maximum number of keys, at least 1
+     * @param limit the maximum number of keys, at least 1
      * @param changedSinceMillis 0 lists all keys that have a value. Otherwise lists the keys written, deleted or
      *     expired since this time, in milliseconds since the Unix epoch, and a {@link io.murmur.model.RangeTombstone}
      *     key if the cache was cleared. Returns only {@link io.murmur.model.RangeTombstone#purgedTombstonesKey} if

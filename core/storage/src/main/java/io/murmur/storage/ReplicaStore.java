@@ -4,6 +4,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
 import io.murmur.model.Clock;
@@ -284,6 +285,11 @@ public final class ReplicaStore implements AutoCloseable {
     /** Returns a shard's purge boundaries, for use on that shard's thread. */
     public PurgeBoundaries purgeBoundaries(int shard) {
         return shards.get(shard).purgeBoundaries();
+    }
+
+    /** Returns the range tombstones of all shards. They may be used on any thread. */
+    public RangeTombstones rangeTombstones() {
+        return clears;
     }
 
     /** Returns the interface for rebuilding a shard's damaged slots, for use on that shard's thread. */

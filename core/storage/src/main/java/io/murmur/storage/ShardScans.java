@@ -3,8 +3,11 @@ package io.murmur.storage;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.sstable.SsTableReads;
@@ -52,34 +55,34 @@ final class ShardScans {
             throw new IllegalArgumentException(
                     "invalid scan: slots " + firstSlot + ".." + lastSlot + ", limit " + limit);
         }
-        ScanOutcome.@Nullable Refused refused = checkDamage(firstSlot, lastSlot);
+        scan(null, SlotSet.range(firstSlot, lastSlot), after, limit, callback);
+    }
+
+    /** Implements {@link io.murmur.cluster.Storage#scanCache}, or scans all caches if {@code cache} is null. */
+    void scan(@Nullable String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        ScanOutcome.@Nullable Refused refused = checkDamage(slots);
         if (refused != null) {
             callback.accept(refused);
             return;
         }
-        scanIncludingDamaged(
-                firstSlot,
-                lastSlot,
-                after,
-                limit,
-                outcome -> callback.accept(rejectIfDamaged(firstSlot, lastSlot, outcome)));
+        new Scan(cache, slots, after, limit, outcome -> callback.accept(rejectIfDamaged(slots, outcome))).step();
     }
 
     /** Scans a range of slots, including damaged ones. */
     void scanIncludingDamaged(
             int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        new Scan(firstSlot, lastSlot, after, limit, callback).step();
+        new Scan(null, SlotSet.range(firstSlot, lastSlot), after, limit, callback).step();
     }
 
     /** Rejects a page if one of its slots became damaged during the scan, since cells may be missing. */
-    private ScanOutcome rejectIfDamaged(int firstSlot, int lastSlot, ScanOutcome outcome) {
-        ScanOutcome.@Nullable Refused refused = checkDamage(firstSlot, lastSlot);
+    private ScanOutcome rejectIfDamaged(SlotSet slots, ScanOutcome outcome) {
+        ScanOutcome.@Nullable Refused refused = checkDamage(slots);
         return refused == null ? outcome : refused;
     }
 
-    private ScanOutcome.@Nullable Refused checkDamage(int firstSlot, int lastSlot) {
-        for (int slot = firstSlot; slot <= lastSlot; slot++) {
-            if (slotMetadata.isDamaged(slot) && owns.test(slot)) {
+    private ScanOutcome.@Nullable Refused checkDamage(SlotSet slots) {
+        for (int slot = slots.first(); slotMetadata.wasEverDamaged() && slot <= slots.last(); slot++) {
+            if (slotMetadata.isDamaged(slot) && slots.contains(slot) && owns.test(slot)) {
                 return new ScanOutcome.Refused(StorageFault.DAMAGED, slotMetadata.damageMessage(slot));
             }
         }
@@ -93,17 +96,17 @@ final class ShardScans {
      */
     private final class Scan {
 
-        private final int firstSlot;
-        private final int lastSlot;
+        private final @Nullable String cache;
+        private final SlotSet slots;
         private final @Nullable Key after;
         private final int limit;
         private final Consumer<ScanOutcome> callback;
         private @Nullable Key cursor;
         private long restarts;
 
-        Scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-            this.firstSlot = firstSlot;
-            this.lastSlot = lastSlot;
+        Scan(@Nullable String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            this.cache = cache;
+            this.slots = slots;
             this.after = after;
             this.limit = limit;
             this.callback = callback;
@@ -121,7 +124,7 @@ final class ShardScans {
             long restartsBefore = restarts;
             reads.submit(
                     // SSTables hold the cells of all shards, but only the owning shard knows of newer cells.
-                    tables -> tables.scan(firstSlot, lastSlot, owns, from, limit),
+                    tables -> tables.scan(cache, slots, owns, from, limit),
                     inTables -> {
                         if (reads.lostTables() != lostBefore) {
                             cursor = after;
@@ -136,13 +139,12 @@ final class ShardScans {
         }
 
         private List<KeyedCell> mergeWithMemtables(SsTableSet.TableScanPage inTables, @Nullable Key from) {
-            List<KeyedCell> found = memtables.mergeWith(inTables.entries(), firstSlot, lastSlot, from, limit);
-            if (!inTables.isTruncated()) {
-                return found;
+            if (!inTables.isTruncated() && inTables.entries().size() < limit) {
+                return memtables.mergeWith(inTables.entries(), slots, from, limit);
             }
             // After the last key read, the SSTables may hold cells that are not in memory.
             Key last = inTables.entries().getLast().key();
-            return found.stream()
+            return memtables.mergeWith(inTables.entries(), slots.within(0, last.slot()), from, limit).stream()
                     .takeWhile(entry -> entry.key().compareTo(last) <= 0)
                     .toList();
         }
@@ -159,6 +161,10 @@ final class ShardScans {
             boolean mayBeMore = isTruncated || found.size() == limit;
             if (!visible.isEmpty() || !mayBeMore) {
                 complete(new ScanOutcome.CellPage(visible, mayBeMore));
+            } else if (cache != null) {
+                // A cleared cache may have millions of hidden cells, so the caller decides whether to read on.
+                KeyedCell position = new KeyedCell(found.getLast().key(), new Cell.Tombstone(Version.ZERO));
+                complete(new ScanOutcome.CellPage(List.of(position), true));
             } else {
                 if (!skippingScans.contains(this)) {
                     skippingScans.add(this);

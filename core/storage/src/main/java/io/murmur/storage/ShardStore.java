@@ -11,6 +11,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.PackedCells;
@@ -536,6 +537,11 @@ final class ShardStore implements Storage {
     @Override
     public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         scans.scan(firstSlot, lastSlot, after, limit, callback);
+    }
+
+    @Override
+    public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        scans.scan(cache, slots, after, limit, callback);
     }
 
     // ---- purge boundaries

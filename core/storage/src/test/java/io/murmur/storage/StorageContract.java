@@ -13,6 +13,7 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -290,6 +291,38 @@ public abstract class StorageContract {
         assertThat(scanAll(middle, middle + 100, 3)).isEqualTo(entries(expected, middle, middle + 100));
         int one = key(17).slot();
         assertThat(scanAll(one, one, 1)).isEqualTo(entries(expected, one, one));
+    }
+
+    @Test
+    void cacheScanFindsEachKeyAmongOtherCachesAndSlots() {
+        TreeMap<Key, Cell> expected = new TreeMap<>();
+        SlotSet slots = SlotSet.range(3, 9).minus(SlotSet.range(5, 6));
+        for (int i = 0; i < 1200; i++) {
+            String cache = i % 40 < 2 ? "b" : i % 40 < 30 ? "a" : "c";
+            Key key = Key.inSlot(cache, KeyKind.ENTRY, 2 + i / 130, "key" + i);
+            Cell cell = i % 7 == 0 ? tombstone(100 + i) : live(100 + i, 1);
+            write(key, cell);
+            if (cache.equals("b") && slots.contains(key.slot())) {
+                expected.put(key, cell);
+            }
+        }
+
+        for (int limit : new int[] {1, 5, 1000}) {
+            List<KeyedCell> found = new ArrayList<>();
+            ScanOutcome.CellPage page;
+            do {
+                Key after = found.isEmpty() ? null : found.getLast().key();
+                ScanOutcome outcome =
+                        bench().execute((storage, callback) -> storage.scanCache("b", slots, after, limit, callback));
+                page = (ScanOutcome.CellPage) outcome;
+                found.addAll(page.entries());
+            } while (page.more());
+
+            assertThat(found)
+                    .filteredOn(entry -> entry.key().cache().equals("b")
+                            && slots.contains(entry.key().slot()))
+                    .isEqualTo(entries(expected, 0, Slots.COUNT - 1));
+        }
     }
 
     private static List<KeyedCell> entries(TreeMap<Key, Cell> cells, int firstSlot, int lastSlot) {

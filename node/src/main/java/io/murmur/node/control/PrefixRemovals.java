@@ -4,6 +4,7 @@ import io.murmur.engine.Engine;
 import io.murmur.model.Clock;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -20,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes all keys with a given prefix from a cache in the background, scanning one partition at a time. Keys written
+ * Deletes all keys with a given prefix from a cache in the background, scanning one page at a time. Keys written
  * during the scan may or may not be deleted. Use it on a single event loop.
  */
 public final class PrefixRemovals {
@@ -85,7 +86,7 @@ public final class PrefixRemovals {
         private final String cache;
         private final byte[] prefix;
         private final Ring ring;
-        private int partitionsDone;
+        private SlotSet rest = SlotSet.ALL;
         private long removed;
         private @Nullable String failure;
         private @Nullable Key after;
@@ -112,7 +113,7 @@ public final class PrefixRemovals {
         }
 
         public int partitionsDone() {
-            return partitionsDone;
+            return rest.first() / ring.slotsPerPartition();
         }
 
         public int partitions() {
@@ -125,24 +126,15 @@ public final class PrefixRemovals {
         }
 
         public boolean isFinished() {
-            return failure != null || partitionsDone == ring.partitions();
+            return failure != null || rest.isEmpty();
         }
 
         private void scanNextPage() {
             if (isFinished()) {
                 return;
             }
-            int first = ring.firstSlot(partitionsDone);
             engine.keys(
-                    new KeysCall(
-                            cache,
-                            first,
-                            first + ring.slotsPerPartition() - 1,
-                            after,
-                            PAGE_SIZE,
-                            null,
-                            deadline(),
-                            Glob.prefixPattern(prefix)),
+                    new KeysCall(cache, rest, after, PAGE_SIZE, null, deadline(), Glob.prefixPattern(prefix)),
                     loop,
                     outcome -> {
                         switch (outcome) {
@@ -158,7 +150,7 @@ public final class PrefixRemovals {
 
         private void delete(KeysOutcome.ListedKeys page) {
             List<Key> matching = page.startingWith(prefix);
-            Deletions deletions = new Deletions(page.last(), matching.size());
+            Deletions deletions = new Deletions(page, matching.size());
             if (matching.isEmpty()) {
                 deletions.finish();
             }
@@ -182,12 +174,12 @@ public final class PrefixRemovals {
 
         /** Deletions of one page of keys. */
         private final class Deletions {
-            private final @Nullable Key next;
+            private final KeysOutcome.ListedKeys page;
             private int pending;
             private @Nullable Failure failed;
 
-            private Deletions(@Nullable Key next, int pending) {
-                this.next = next;
+            private Deletions(KeysOutcome.ListedKeys page, int pending) {
+                this.page = page;
                 this.pending = pending;
             }
 
@@ -208,10 +200,8 @@ public final class PrefixRemovals {
                     return;
                 }
                 failures = 0;
-                after = next;
-                if (next == null) {
-                    partitionsDone++;
-                }
+                rest = page.rest();
+                after = page.last();
                 // Yield to other tasks on the event loop.
                 loop.execute(Removal.this::scanNextPage);
             }

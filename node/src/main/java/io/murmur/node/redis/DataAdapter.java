@@ -25,7 +25,6 @@ import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.redis.backend.DataBackend;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -83,8 +82,7 @@ public final class DataAdapter implements DataBackend {
     public void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure) {
         KeysCall call = new KeysCall(
                 query.cache(),
-                query.firstSlot(),
-                query.lastSlot(),
+                query.slots(),
                 query.after(),
                 Math.min(query.limit(), SyncRequest.MAX_HEADS),
                 query.level(),
@@ -94,7 +92,7 @@ public final class DataAdapter implements DataBackend {
                 query.kind());
         engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
-                case KeysOutcome.ListedKeys page -> onPage.accept(new KeyPage(page.live(), page.last()));
+                case KeysOutcome.ListedKeys page -> onPage.accept(new KeyPage(page.live(), page.rest(), page.last()));
                 case KeysOutcome.Failed failed -> onFailure.accept(failed.failure());
             }
         });
@@ -102,13 +100,12 @@ public final class DataAdapter implements DataBackend {
 
     @Override
     public void countKeys(
-            CountQuery query, Executor callerLoop, Consumer<OptionalLong> onCount, Consumer<Failure> onFailure) {
-        CountCall call =
-                new CountCall(query.cache(), query.firstSlot(), query.lastSlot(), query.level(), query.deadlineNanos());
-        engine.shards().get(shardOfSlot.applyAsInt(query.firstSlot())).countKeys(call, callerLoop, outcome -> {
+            CountQuery query, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure) {
+        CountCall call = new CountCall(query.cache(), query.slots(), query.level(), query.deadlineNanos());
+        engine.countKeys(call, callerLoop, outcome -> {
             switch (outcome) {
-                case CountOutcome.Counted counted -> onCount.accept(OptionalLong.of(counted.keys()));
-                case CountOutcome.NeedsListing ignored -> onCount.accept(OptionalLong.empty());
+                case CountOutcome.Counted counted ->
+                    onCount.accept(new PartialCount(counted.keys(), counted.uncounted()));
                 case CountOutcome.Failed failed -> onFailure.accept(failed.failure());
             }
         });

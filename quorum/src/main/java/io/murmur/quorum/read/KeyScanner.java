@@ -1,55 +1,56 @@
 package io.murmur.quorum.read;
 
-import io.murmur.cluster.Timers.Timer;
-import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.SyncReply;
-import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
-import io.murmur.model.Glob;
 import io.murmur.model.Key;
-import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.plan.QuorumRule;
-import io.murmur.quorum.plan.ReplicaPlan;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists a cache's keys by querying as many replicas of a partition as a read would, and merging their pages. A listing
- * at QUORUM therefore reflects every write and delete that was acknowledged at QUORUM before it. So does a count.
+ * Lists a cache's keys by querying as many replicas of each partition as a read would, and merging their pages. A
+ * listing at QUORUM therefore reflects every write and delete that was acknowledged at QUORUM before it. So does a
+ * count.
  *
- * <p>While a partition moves, only its current owners are queried: writes are acknowledged in both owner lists, and an
- * incoming owner may still hold keys that were deleted since it last owned the partition. If replicas report a stale
- * ring or overload, the listing is retried shortly with the current ring.
+ * <p>A page starts with one partition. If that has too few keys, the next query covers as many partitions as should
+ * fill the page. A sparse cache thus takes few round trips, and a dense one involves few nodes (decision 0068).
  */
 public final class KeyScanner {
 
-    private static final Duration RETRY_DELAY = Duration.ofMillis(20);
-    /** Delay after which the remaining replicas are queried as well. */
-    private static final Duration HEDGE_DELAY = Duration.ofMillis(250);
+    /** Maximum number of consecutive queries for one page. */
+    private static final int MAX_QUERIES = 3;
+
+    /** Maximum number of partitions that a listing queries at a time while each needs its own request. */
+    private static final int MAX_LISTED_BEFORE_V5 = 4;
+    /** The same for a count. Unlike listings, the counts of one command do not run concurrently. */
+    private static final int MAX_COUNTED_BEFORE_V5 = 16;
 
     /** Maximum number of keys that one listing reads at a time. */
     private static final int MAX_CONCURRENT_READS = 128;
@@ -57,14 +58,14 @@ public final class KeyScanner {
     private final CallContext context;
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
-    private final BiConsumer<ClientRequest, Consumer<ClientReply>> reads;
+    private final RequestRouter reads;
 
     /**
      * Creates the key scanner of one shard.
      *
-     * @param reads coordinates a read, and replies exactly once
+     * @param reads coordinates the reads of locked and tagged keys
      */
-    public KeyScanner(CallContext context, BiConsumer<ClientRequest, Consumer<ClientReply>> reads) {
+    public KeyScanner(CallContext context, RequestRouter reads) {
         this.reads = reads;
         this.context = context;
         this.environment = context.environment();
@@ -80,9 +81,9 @@ public final class KeyScanner {
                 (cache, level) -> {
                     if (mayHavePurgedTombstones(call.changedSinceMillis())) {
                         callback.accept(new KeysOutcome.ListedKeys(
-                                List.of(RangeTombstone.purgedTombstonesKey(call.cache())), null));
+                                List.of(RangeTombstone.purgedTombstonesKey(call.cache())), SlotSet.NONE, null));
                     } else {
-                        new Listing(call, cache, level, callback).start();
+                        new Listing(call, cache, level, callback).query(1);
                     }
                 });
     }
@@ -93,7 +94,7 @@ public final class KeyScanner {
                 call.cache(),
                 call.level(),
                 failure -> callback.accept(new CountOutcome.Failed(failure)),
-                (cache, level) -> new Count(call, cache, level, callback).start());
+                (cache, level) -> new Count(call, cache, level, callback).resume());
     }
 
     /** Looks up and validates the cache and the level of a request. */
@@ -123,344 +124,260 @@ public final class KeyScanner {
         return sinceMillis > 0 && sinceMillis < environment.clock().wallMillis() - retentionMillis;
     }
 
-    private static Key rangeTombstoneKey(KeysCall call) {
-        return RangeTombstone.key(call.cache(), call.firstSlot(), call.lastSlot());
-    }
-
-    /** One listing in flight. */
-    private final class Listing extends Query<HeadsReply, KeysOutcome> {
+    /** One page in flight. */
+    private final class Listing {
         private final KeysCall call;
+        private final CacheSettings cache;
         private final Consistency level;
-        private final boolean isMatchedByReplicas;
+        private final Consumer<KeysOutcome> callback;
+        private final long startNanos = context.now();
+
+        private final Set<Key> keys = new LinkedHashSet<>();
+        private final List<Key> toRead = new ArrayList<>();
+        private SlotSet rest;
+        private @Nullable Key after;
+        private int queries;
+        private int listedSlots;
+        /** Includes deleted and expired keys. */
+        private int listedKeys;
+
+        private boolean hasFailed;
 
         Listing(KeysCall call, CacheSettings cache, Consistency level, Consumer<KeysOutcome> callback) {
-            super(call.firstSlot(), call.deadlineNanos(), cache, level, callback);
             this.call = call;
+            this.cache = cache;
             this.level = level;
-            this.isMatchedByReplicas = call.changedSinceMillis() == 0;
+            this.callback = callback;
+            this.after = call.after();
+            this.rest = after == null ? call.slots() : call.slots().from(after.slot());
         }
 
-        @Override
-        SyncRequest request(long requestId, ReplicaPlan replicas) {
-            return new SyncRequest.Heads(
-                    requestId,
-                    replicas.epoch(),
-                    call.deadlineNanos(),
-                    replicas.partition(),
-                    call.cache(),
-                    call.firstSlot(),
-                    call.lastSlot(),
-                    call.after(),
-                    call.limit(),
-                    call.changedSinceMillis(),
-                    isMatchedByReplicas ? call.pattern() : null,
-                    call.kind());
-        }
-
-        @Override
-        @Nullable
-        HeadsReply ifValid(Message.Reply reply) {
-            // A partial page needs a last key to resume from.
-            return reply instanceof HeadsReply page
-                            && (!page.more() || !page.heads().isEmpty())
-                    ? page
-                    : null;
-        }
-
-        @Override
-        KeysOutcome failed(Failure failure) {
-            return new KeysOutcome.Failed(failure);
-        }
-
-        private KeysOutcome.ListedKeys matching(KeysOutcome.ListedKeys page) {
-            if (isMatchedByReplicas || call.pattern() == null) {
-                return page;
+        /** Lists the next {@code width} partitions. */
+        void query(int width) {
+            Ring ring = environment.ring().current();
+            List<Integer> partitions = ring.partitionsOf(
+                    rest, ring.version() < ClusterVersion.V5 ? Math.min(width, MAX_LISTED_BEFORE_V5) : width);
+            if (partitions.isEmpty()) {
+                removeAbsent(0);
+                return;
             }
-            Glob glob = new Glob(call.pattern());
-            return new KeysOutcome.ListedKeys(
-                    page.live().stream()
-                            .filter(key -> glob.matches(key.bytes()))
-                            .toList(),
-                    page.last());
-        }
-
-        /** Advances the hybrid clock past the listed versions, so that deleting a listed key needs no restamp. */
-        private void observe(HeadsReply page) {
-            for (Head head : page.heads()) {
-                if (context.hybridClock().millisTooFarAhead(head.version()) <= 0) {
-                    context.hybridClock().observe(head.version());
+            queries++;
+            SlotSet slots = rest.within(0, ring.lastSlot(partitions.getLast()));
+            int limit = call.limit() - listedKeys;
+            new PartitionQuery<HeadsReply>(context, cache, level, partitions, call.deadlineNanos()) {
+                @Override
+                SyncRequest request(long id, long epoch, List<Integer> requested, int firstSlot, int lastSlot) {
+                    return new SyncRequest.Heads(
+                            id,
+                            epoch,
+                            call.deadlineNanos(),
+                            requested,
+                            call.cache(),
+                            Math.max(firstSlot, slots.first()),
+                            Math.min(lastSlot, slots.last()),
+                            after,
+                            limit,
+                            call.changedSinceMillis(),
+                            call.changedSinceMillis() == 0 ? call.pattern() : null,
+                            call.kind());
                 }
-            }
+
+                @Override
+                @Nullable
+                HeadsReply ifValid(Message.Reply reply) {
+                    // A partial page needs a last key to resume from.
+                    return reply instanceof HeadsReply page
+                                    && (!page.more() || !page.heads().isEmpty())
+                            ? page
+                            : null;
+                }
+
+                @Override
+                void onQuorum(List<ShardReply<HeadsReply>> quorum) {
+                    add(MergedKeyListing.of(ring, slots, quorum, limit));
+                    listedSlots += ring.lastSlot(partitions.getFirst()) + 1 - slots.first();
+                    listedSlots += (partitions.size() - 1) * ring.slotsPerPartition();
+                    if (rest.first() > slots.last() && mayContinue()) {
+                        query(estimateWidth(ring));
+                    } else {
+                        removeAbsent(0);
+                    }
+                }
+
+                @Override
+                void onFailure(Failure failure) {
+                    if (queries > 1 && failure instanceof Failure.StorageFailed) {
+                        // One damaged partition fails a whole request. The next page starts with a single partition.
+                        removeAbsent(0);
+                    } else {
+                        fail(failure);
+                    }
+                }
+            }.start();
         }
 
-        @Override
-        void merge(Collection<HeadsReply> pages) {
-            pages.forEach(this::observe);
-            MergedKeyListing merged = MergedKeyListing.of(pages);
+        private void add(MergedKeyListing merged) {
+            listedKeys += merged.heads().size();
+            rest = rest.from(merged.nextSlot());
+            after = merged.last();
             if (call.changedSinceMillis() == 0) {
-                KeysOutcome.ListedKeys page =
-                        matching(merged.live(environment.clock().wallMillis()));
-                List<Key> toRead = merged.keysToRead();
-                if (toRead.isEmpty()) {
-                    end(page);
-                } else {
-                    Set<Key> live = new LinkedHashSet<>(page.live());
-                    removeAbsent(live, toRead.stream().filter(live::contains).toList(), page.last());
-                }
+                keys.addAll(merged.live(environment.clock().wallMillis()));
+                merged.keysToRead().stream().filter(keys::contains).forEach(toRead::add);
             } else {
-                end(merged.changed(rangeTombstoneKey(call), call.changedSinceMillis()));
+                keys.addAll(merged.changed(call.cache(), call.changedSinceMillis()));
             }
+        }
+
+        /** Returns whether the page is less than half full, and most of the time until the deadline remains. */
+        private boolean mayContinue() {
+            return queries < MAX_QUERIES
+                    && 2 * listedKeys < call.limit()
+                    && context.now() - startNanos < (call.deadlineNanos() - startNanos) / 4;
+        }
+
+        /** Returns the number of partitions that fill the page if they have as many keys as the listed slots. */
+        private int estimateWidth(Ring ring) {
+            if (listedKeys == 0) {
+                return listedSlots < ring.slotsPerPartition() ? 1 : ring.partitions();
+            }
+            return Math.ceilDiv((call.limit() - listedKeys) * listedSlots, listedKeys * ring.slotsPerPartition());
         }
 
         /**
          * Reads the keys that are locked or have tags, removes those without a value from the page, and completes the
          * listing. A transaction also locks absent keys, and it is acknowledged before its locks are released, so only
          * a read shows whether such a key exists.
+         *
+         * @param from the index of the first key to read
          */
-        private void removeAbsent(Set<Key> live, List<Key> toRead, @Nullable Key last) {
-            if (toRead.isEmpty()) {
-                end(new KeysOutcome.ListedKeys(List.copyOf(live), last));
+        private void removeAbsent(int from) {
+            if (from == toRead.size()) {
+                callback.accept(new KeysOutcome.ListedKeys(List.copyOf(keys), rest, after));
                 return;
             }
-            List<Key> batch = toRead.subList(0, Math.min(toRead.size(), MAX_CONCURRENT_READS));
+            List<Key> batch = toRead.subList(from, Math.min(toRead.size(), from + MAX_CONCURRENT_READS));
             Set<Key> unresolved = new HashSet<>(batch);
             for (Key key : batch) {
-                reads.accept(
-                        new ClientRequest.GetAll(0, 0, call.deadlineNanos(), List.of(key), level, false), reply -> {
-                            ClientReply.Result result =
-                                    ((ClientReply.Many) reply).results().getFirst();
-                            if (result instanceof ClientReply.Failed failed) {
-                                end(new KeysOutcome.Failed(failed.failure()));
-                                return;
-                            }
-                            if (((ClientReply.Value) result).cell() == null) {
-                                live.remove(key);
-                            }
-                            unresolved.remove(key);
-                            if (unresolved.isEmpty() && !hasEnded()) {
-                                removeAbsent(live, toRead.subList(batch.size(), toRead.size()), last);
-                            }
-                        });
+                ClientRequest read = new ClientRequest.GetAll(0, 0, call.deadlineNanos(), List.of(key), level, false);
+                reads.route(key, read, reply -> {
+                    ClientReply.Result result =
+                            ((ClientReply.Many) reply).results().getFirst();
+                    if (result instanceof ClientReply.Failed failed) {
+                        fail(failed.failure());
+                        return;
+                    }
+                    if (((ClientReply.Value) result).cell() == null) {
+                        keys.remove(key);
+                    }
+                    unresolved.remove(key);
+                    if (unresolved.isEmpty()) {
+                        removeAbsent(from + batch.size());
+                    }
+                });
+            }
+        }
+
+        private void fail(Failure failure) {
+            if (!hasFailed) {
+                hasFailed = true;
+                callback.accept(new KeysOutcome.Failed(failure));
             }
         }
     }
 
     /**
-     * One count in flight. If the same keys are live on all queried replicas, a merged listing has exactly these keys,
-     * whichever replica has the newest cell of each.
+     * One count in flight. If the same keys are live on all queried replicas of a partition, a merged listing has
+     * exactly these keys, whichever replica has the newest cell of each.
      */
-    private final class Count extends Query<SyncReply.KeysCounted, CountOutcome> {
+    private final class Count {
         private final CountCall call;
-        private final long wallMillis = environment.clock().wallMillis();
-
-        Count(CountCall call, CacheSettings cache, Consistency level, Consumer<CountOutcome> callback) {
-            super(call.firstSlot(), call.deadlineNanos(), cache, level, callback);
-            this.call = call;
-        }
-
-        @Override
-        SyncRequest request(long requestId, ReplicaPlan replicas) {
-            return new SyncRequest.CountKeys(
-                    requestId,
-                    replicas.epoch(),
-                    call.deadlineNanos(),
-                    replicas.partition(),
-                    call.cache(),
-                    call.firstSlot(),
-                    call.lastSlot(),
-                    wallMillis);
-        }
-
-        @Override
-        SyncReply.@Nullable KeysCounted ifValid(Message.Reply reply) {
-            return reply instanceof SyncReply.KeysCounted counted ? counted : null;
-        }
-
-        @Override
-        CountOutcome failed(Failure failure) {
-            return new CountOutcome.Failed(failure);
-        }
-
-        @Override
-        void merge(Collection<SyncReply.KeysCounted> quorum) {
-            KeySetDigest agreed = quorum.iterator().next().live();
-            for (SyncReply.KeysCounted reply : quorum) {
-                if (!Objects.equals(agreed, reply.live())) {
-                    agreed = null;
-                }
-            }
-            end(agreed == null ? new CountOutcome.NeedsListing() : new CountOutcome.Counted(agreed.count()));
-        }
-    }
-
-    /**
-     * Sends a request to the replicas of a partition until their replies meet a consistency level.
-     *
-     * @param <R> the type of the replies
-     * @param <O> the type of the outcome
-     */
-    private abstract class Query<R extends SyncReply, O> implements PeerCalls.ReplyHandler {
-        private final int slot;
-        private final long deadlineNanos;
         private final CacheSettings cache;
         private final Consistency level;
-        private final Consumer<O> callback;
-        private final Timer deadline;
+        private final Consumer<CountOutcome> callback;
 
-        private long id;
-        private ReplicaPlan plan;
-        private QuorumRule rule;
-        private int contacted;
-        private int rejected;
-        private final Map<NodeId, R> replies = new HashMap<>();
-        private @Nullable Failure rejection;
-        private @Nullable Timer timer;
-        private boolean ended;
+        /** The partitions that remain to be counted, in ascending order. */
+        private final List<Integer> rest;
 
-        Query(int slot, long deadlineNanos, CacheSettings cache, Consistency level, Consumer<O> callback) {
-            this.slot = slot;
-            this.deadlineNanos = deadlineNanos;
+        private final List<Integer> counted = new ArrayList<>();
+        private long keys;
+
+        Count(CountCall call, CacheSettings cache, Consistency level, Consumer<CountOutcome> callback) {
+            this.call = call;
             this.cache = cache;
             this.level = level;
             this.callback = callback;
-            updatePlan();
-            long remainingNanos =
-                    Math.max(0, deadlineNanos - environment.clock().monotonicNanos());
-            this.deadline = environment.timers().after(Duration.ofNanos(remainingNanos), this::onTimeout);
+            // Replicas count whole partitions, so the caller lists those of which it needs only a part.
+            Ring ring = environment.ring().current();
+            SlotSet partial = ring.slotsOf(ring.partitionsOf(SlotSet.ALL.minus(call.slots()), ring.partitions()));
+            this.rest = ring.partitionsOf(call.slots().minus(partial), ring.partitions());
         }
 
-        abstract SyncRequest request(long requestId, ReplicaPlan replicas);
-
-        /** Returns the reply, or null if it is a rejection or invalid. */
-        abstract @Nullable R ifValid(Message.Reply reply);
-
-        /** Combines the replies of enough replicas, and eventually calls {@link #end}. */
-        abstract void merge(Collection<R> quorum);
-
-        abstract O failed(Failure failure);
-
-        private void updatePlan() {
-            plan = context.plans().plan(slot, cache);
-            rule = plan.rule(level);
-        }
-
-        void start() {
-            updatePlan();
-            id = environment.calls().open(this);
-            Failure invalidLevel = plan.rejection(level);
-            if (invalidLevel != null) {
-                end(failed(invalidLevel));
+        void resume() {
+            if (rest.isEmpty()) {
+                complete();
                 return;
             }
-            replies.clear();
-            contacted = 0;
-            rejected = 0;
-            int alive = context.plans().alive(plan) & plan.list(0);
-            if (!rule.isMetInCurrentList(alive, plan)) {
-                closeRound();
-                timer = context.plans().scheduleLivenessRetry(deadlineNanos, plan, alive, this::start);
-                if (timer == null) {
-                    end(failed(new Failure.Unavailable(
-                            rule.countedInCurrentList(alive, plan), rule.requiredInCurrentList())));
+            boolean isBeforeV5 = environment.ring().current().version() < ClusterVersion.V5;
+            List<Integer> next = isBeforeV5 ? rest.subList(0, Math.min(rest.size(), MAX_COUNTED_BEFORE_V5)) : rest;
+            List<Integer> partitions = List.copyOf(next);
+            next.clear();
+            long wallMillis = environment.clock().wallMillis();
+            new PartitionQuery<SyncReply.KeysCounted>(context, cache, level, partitions, call.deadlineNanos()) {
+                @Override
+                SyncRequest request(long id, long epoch, List<Integer> requested, int firstSlot, int lastSlot) {
+                    return new SyncRequest.CountKeys(
+                            id, epoch, call.deadlineNanos(), requested, call.cache(), firstSlot, lastSlot, wallMillis);
                 }
-                return;
-            }
-            query(plan.isJoint() ? alive : rule.nearest(alive, context.plans().nearest(plan), plan));
-            timer = environment.timers().after(HEDGE_DELAY, this::queryRemaining);
+
+                @Override
+                SyncReply.@Nullable KeysCounted ifValid(Message.Reply reply) {
+                    return reply instanceof SyncReply.KeysCounted valid ? valid : null;
+                }
+
+                @Override
+                void onQuorum(List<ShardReply<SyncReply.KeysCounted>> quorum) {
+                    add(quorum);
+                    resume();
+                }
+
+                @Override
+                void onFailure(Failure failure) {
+                    if (failure instanceof Failure.StorageFailed) {
+                        // One damaged partition fails a whole request, whereas a listing can avoid that replica.
+                        complete();
+                    } else {
+                        callback.accept(new CountOutcome.Failed(failure));
+                    }
+                }
+            }.start();
         }
 
-        private void queryRemaining() {
-            query(context.plans().alive(plan) & plan.list(0) & ~contacted);
-        }
-
-        private void query(int indexes) {
-            contacted |= indexes;
-            SyncRequest request = request(id, plan);
-            for (NodeId replica : nodes(indexes)) {
-                environment.network().send(replica, request);
-            }
-        }
-
-        private List<NodeId> nodes(int indexes) {
-            List<NodeId> nodes = new ArrayList<>();
-            for (int index = 0; index < plan.size(); index++) {
-                if ((indexes & (1 << index)) != 0) {
-                    nodes.add(plan.node(index));
+        /** Adds the partitions on which the replies agree, and queues those that a reply does not cover. */
+        private void add(List<PartitionQuery.ShardReply<SyncReply.KeysCounted>> quorum) {
+            Map<Integer, Optional<KeySetDigest>> agreed = new HashMap<>();
+            Set<Integer> uncovered = new TreeSet<>();
+            for (PartitionQuery.ShardReply<SyncReply.KeysCounted> part : quorum) {
+                Iterator<Optional<KeySetDigest>> digests = part.reply().live().iterator();
+                for (Integer partition : part.partitions()) {
+                    if (digests.hasNext()) {
+                        agreed.merge(partition, digests.next(), (a, b) -> a.equals(b) ? a : Optional.empty());
+                    } else {
+                        uncovered.add(partition);
+                    }
                 }
             }
-            return nodes;
-        }
-
-        private int replied() {
-            int replied = 0;
-            for (NodeId node : replies.keySet()) {
-                replied |= 1 << plan.indexOf(node);
-            }
-            return replied;
-        }
-
-        @Override
-        public void onReply(NodeId from, Message.Reply reply) {
-            int index = plan.indexOf(from);
-            if (index < 0 || (contacted & (1 << index)) == 0) {
-                return;
-            }
-            R valid = ifValid(reply);
-            if (valid != null) {
-                replies.put(from, valid);
-                if (rule.isMetInCurrentList(replied(), plan)) {
-                    closeRound();
-                    merge(replies.values());
+            rest.addAll(0, uncovered);
+            agreed.forEach((partition, live) -> {
+                if (live.isPresent() && !uncovered.contains(partition)) {
+                    counted.add(partition);
+                    keys += live.get().count();
                 }
-                return;
-            }
-            rejection = reply instanceof SyncReply.Refused rejected
-                    ? QuorumFailures.mostRelevant(rejection, rejected.failure())
-                    : new Failure.StorageFailed("a replica sent an invalid key listing", Failure.Effect.NONE);
-            rejected |= 1 << index;
-            queryRemaining();
-            if ((replied() | rejected) == contacted) {
-                retryOrFail();
-            }
+            });
         }
 
-        private void retryOrFail() {
-            closeRound();
-            if (rejection instanceof Failure.StaleRing || rejection instanceof Failure.Overloaded) {
-                timer = environment.timers().after(RETRY_DELAY, this::start);
-            } else if (rejection != null) {
-                end(failed(rejection));
-            }
-        }
-
-        private void onTimeout() {
-            end(failed(
-                    rejection != null
-                            ? rejection
-                            : new Failure.Timeout(
-                                    rule.countedInCurrentList(replied(), plan),
-                                    rule.requiredInCurrentList(),
-                                    Failure.Effect.NONE)));
-        }
-
-        private void closeRound() {
-            environment.calls().close(id);
-            if (timer != null) {
-                timer.cancel();
-            }
-        }
-
-        boolean hasEnded() {
-            return ended;
-        }
-
-        void end(O outcome) {
-            if (!ended) {
-                ended = true;
-                closeRound();
-                deadline.cancel();
-                callback.accept(outcome);
-            }
+        private void complete() {
+            SlotSet uncounted = call.slots().minus(environment.ring().current().slotsOf(counted));
+            callback.accept(new CountOutcome.Counted(keys, uncounted));
         }
     }
 }

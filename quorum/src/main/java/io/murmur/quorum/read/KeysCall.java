@@ -3,15 +3,14 @@ package io.murmur.quorum.read;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.SlotSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request for one page of a cache's live or changed keys, in key order.
  *
- * @param firstSlot the first slot, in a partition of the receiving shard
- * @param lastSlot the last slot, inclusive, in the same partition
  * @param after the key to resume after, or null to start at the beginning
- * @param limit the approximate page size, counting deleted and expired keys; at most
+ * @param limit the maximum page size, counting deleted and expired keys; at most
  *     {@link io.murmur.cluster.message.SyncRequest#MAX_HEADS}
  * @param level the consistency level, or null for the cache's read level
  * @param deadlineNanos the deadline, on the monotonic clock
@@ -23,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeysCall(
         String cache,
-        int firstSlot,
-        int lastSlot,
+        SlotSet slots,
         @Nullable Key after,
         int limit,
         @Nullable Consistency level,
@@ -36,13 +34,12 @@ public record KeysCall(
     /** Creates a request for the keys of live entries. */
     public KeysCall(
             String cache,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             @Nullable Consistency level,
             long deadlineNanos,
             byte @Nullable [] pattern) {
-        this(cache, firstSlot, lastSlot, after, limit, level, deadlineNanos, 0, pattern, KeyKind.ENTRY);
+        this(cache, slots, after, limit, level, deadlineNanos, 0, pattern, KeyKind.ENTRY);
     }
 }

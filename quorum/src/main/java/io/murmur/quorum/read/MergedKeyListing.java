@@ -4,12 +4,16 @@ import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
+import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.read.PartitionQuery.ShardReply;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,45 +24,68 @@ import org.jspecify.annotations.Nullable;
  * contains only keys that all these replicas have scanned.
  *
  * @param heads the metadata of each key's newest cell, in key order
- * @param cleared the version up to which the cache was cleared or evicted, or null if it never was
- * @param end the last key that all replicas have scanned, or null if no more keys follow
+ * @param cleared by partition, the version up to which the cache was cleared or evicted, if it ever was
+ * @param nextSlot the slot in which the listing continues
+ * @param last the key in that slot after which the listing continues, or null to start at its first key
  */
 record MergedKeyListing(
-        Collection<Head> heads,
-        @Nullable Version cleared,
-        @Nullable Key end) {
+        Ring ring,
+        List<Head> heads,
+        Map<Integer, Version> cleared,
+        int nextSlot,
+        @Nullable Key last) {
+
+    /** A page ends after this many bytes of keys. */
+    private static final int MAX_KEY_BYTES = 2 << 20;
 
     /**
      * Merges the replicas' pages into one listing.
      *
-     * @param pages one or more pages from a quorum of replicas, all starting after the same key
+     * @param pages pages from a quorum of the replicas of each slot, all starting after the same key
+     * @param limit the maximum number of keys
      */
-    static MergedKeyListing of(Collection<HeadsReply> pages) {
-        @Nullable Key end = null;
-        for (HeadsReply page : pages) {
-            if (page.more()) {
-                Key last = page.heads().get(page.heads().size() - 1).key();
-                end = end == null || last.compareTo(end) < 0 ? last : end;
-            }
-        }
+    static MergedKeyListing of(Ring ring, SlotSet slots, List<ShardReply<HeadsReply>> pages, int limit) {
         TreeMap<Key, Head> newest = new TreeMap<>();
-        for (HeadsReply page : pages) {
-            for (Head head : page.heads()) {
-                if (end == null || head.key().compareTo(end) <= 0) {
-                    newest.merge(head.key(), head, MergedKeyListing::newer);
-                }
+        Map<Integer, Version> cleared = new HashMap<>();
+        int endSlot = slots.last() + 1;
+        Key last = null;
+        for (ShardReply<HeadsReply> part : pages) {
+            HeadsReply page = part.reply();
+            page.heads().forEach(head -> newest.merge(head.key(), head, MergedKeyListing::newer));
+            addClears(part, cleared);
+            if (page.more()) {
+                Key end = page.heads().getLast().key();
+                last = last == null || end.compareTo(last) < 0 ? end : last;
+            } else if (page.covered() < part.partitions().size()) {
+                endSlot = Math.min(endSlot, ring.firstSlot(part.partitions().get(page.covered())));
             }
         }
-        return new MergedKeyListing(newest.values(), cleared(pages), end);
+        List<Head> heads = new ArrayList<>();
+        long bytes = 0;
+        for (Head head : (last == null ? newest : newest.headMap(last, true)).values()) {
+            Key key = head.key();
+            if (key.slot() < endSlot && slots.contains(key.slot())) {
+                if (heads.size() == limit || bytes >= MAX_KEY_BYTES) {
+                    last = heads.getLast().key();
+                    break;
+                }
+                heads.add(head);
+                bytes += key.bytes().length;
+            }
+        }
+        return last != null && last.slot() < endSlot
+                ? new MergedKeyListing(ring, heads, cleared, last.slot(), last)
+                : new MergedKeyListing(ring, heads, cleared, endSlot, null);
     }
 
-    /** Returns the highest clear version, because some replicas may have missed a clear. */
-    private static @Nullable Version cleared(Collection<HeadsReply> pages) {
-        return pages.stream()
-                .map(HeadsReply::cleared)
-                .filter(Objects::nonNull)
-                .max(Comparator.naturalOrder())
-                .orElse(null);
+    /** Keeps the highest clear version of each partition, because some replicas may have missed a clear. */
+    private static void addClears(ShardReply<HeadsReply> part, Map<Integer, Version> cleared) {
+        for (int i = 0; i < Math.min(part.reply().covered(), part.partitions().size()); i++) {
+            Optional<Version> version = part.reply().cleared().get(i);
+            if (version.isPresent()) {
+                cleared.merge(part.partitions().get(i), version.get(), (a, b) -> a.isAfter(b) ? a : b);
+            }
+        }
     }
 
     /** Returns the newer entry. A tombstone wins a tie, as in {@link io.murmur.model.Cell#merge}. */
@@ -73,28 +100,25 @@ record MergedKeyListing(
     }
 
     /** Returns the keys that hold a value or a lock at this moment. */
-    KeysOutcome.ListedKeys live(long wallMillis) {
-        List<Key> live = heads.stream()
-                .filter(head -> cleared == null || head.version().isAfter(cleared))
-                .filter(head -> wallMillis < head.liveUntilMillis())
+    List<Key> live(long wallMillis) {
+        return heads.stream()
+                .filter(head -> wallMillis < head.liveUntilMillis() && !isCleared(head))
                 .map(Head::key)
                 .toList();
-        return new KeysOutcome.ListedKeys(live, end);
     }
 
-    /**
-     * Returns the changed keys, preceded by {@code rangeTombstone} if the cache was cleared since {@code sinceMillis}.
-     *
-     * @param rangeTombstone the range tombstone key of the listed slots
-     */
-    KeysOutcome.ListedKeys changed(Key rangeTombstone, long sinceMillis) {
-        List<Key> changed = new ArrayList<>();
-        if (cleared != null
-                && cleared.wallMillis() >= sinceMillis
-                && !RangeTombstone.isEviction(rangeTombstone, cleared)) {
-            changed.add(rangeTombstone);
-        }
-        heads.forEach(head -> changed.add(head.key()));
-        return new KeysOutcome.ListedKeys(changed, end);
+    private boolean isCleared(Head head) {
+        Version upTo = cleared.get(ring.partitionOf(head.key().slot()));
+        return upTo != null && !head.version().isAfter(upTo);
+    }
+
+    /** Returns the changed keys, or only a range tombstone's key if the cache was cleared since {@code sinceMillis}. */
+    List<Key> changed(String cache, long sinceMillis) {
+        Key rangeTombstone = RangeTombstone.key(cache, 0, Slots.COUNT - 1);
+        boolean isCleared = cleared.values().stream()
+                .anyMatch(upTo -> upTo.wallMillis() >= sinceMillis && !RangeTombstone.isEviction(rangeTombstone, upTo));
+        return isCleared
+                ? List.of(rangeTombstone)
+                : heads.stream().map(Head::key).toList();
     }
 }

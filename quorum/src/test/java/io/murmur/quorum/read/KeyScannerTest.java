@@ -15,14 +15,18 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
+import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests key listing with node 1 as the coordinator and nodes 1 to 3 as replicas. */
@@ -35,7 +39,7 @@ class KeyScannerTest {
 
     private void list(Consistency level) {
         bench.shard.keys(
-                new KeysCall("cache", SLOT, SLOT, null, 10, level, bench.nanos() + 1_000_000_000L, null),
+                new KeysCall("cache", SlotSet.range(SLOT, SLOT), null, 10, level, bench.nanos() + 1_000_000_000L, null),
                 outcomes::add);
     }
 
@@ -47,7 +51,11 @@ class KeyScannerTest {
     }
 
     private void replyWithPage(NodeId from, Head... heads) {
-        reply(from, new SyncReply.HeadsReply(lastId(from), 1, null, List.of(heads), false));
+        reply(from, page(lastId(from), heads));
+    }
+
+    private static SyncReply page(long id, Head... heads) {
+        return new SyncReply.HeadsReply(id, 1, SyncReply.Shard.ONLY, List.of(Optional.empty()), List.of(heads), false);
     }
 
     private void reject(NodeId from, Failure reason) {
@@ -71,7 +79,7 @@ class KeyScannerTest {
     }
 
     private void assertListed(Key... keys) {
-        assertThat(outcomes).containsExactly(new KeysOutcome.ListedKeys(Arrays.asList(keys), null));
+        assertThat(outcomes).containsExactly(new KeysOutcome.ListedKeys(Arrays.asList(keys), SlotSet.NONE, null));
     }
 
     private void assertFailed(Class<? extends Failure> kind) {
@@ -186,10 +194,56 @@ class KeyScannerTest {
         long id = lastId(SELF);
         replyWithPage(SELF);
 
-        reply(SELF, new SyncReply.HeadsReply(id, 1, null, List.of(live(ShardTestBench.KEY, 1)), false));
+        reply(SELF, page(id, live(ShardTestBench.KEY, 1)));
         bench.calls.receive(SECOND, new SyncReply.PushAck(17, 1));
 
         assertListed();
+    }
+
+    /** Starts a listing of all slots, and lets the replicas report that the first partition is empty. */
+    private void listAllAfterEmptyPartition() {
+        bench.shard.keys(
+                new KeysCall("cache", SlotSet.ALL, null, 10, Consistency.ALL, bench.inFiveSeconds(), null),
+                outcomes::add);
+        List.of(SELF, SECOND, THIRD).forEach(this::replyWithPage);
+    }
+
+    private void replyAsShard(NodeId from, int index, int count) {
+        SyncReply.Shard shard = new SyncReply.Shard(index, count);
+        int covered = shard.select(bench.lastTo(from, Heads.class).partitions()).size();
+        reply(
+                from,
+                new SyncReply.HeadsReply(
+                        lastId(from), 1, shard, Collections.nCopies(covered, Optional.empty()), List.of(), false));
+    }
+
+    @Test
+    void waitsForEachShardOfEachReplica() {
+        listAllAfterEmptyPartition();
+        replyAsShard(SELF, 0, 1);
+        replyAsShard(SECOND, 0, 2);
+        replyAsShard(SECOND, 1, 2);
+        replyAsShard(THIRD, 0, 2);
+        replyAsShard(THIRD, 0, 2);
+        assertThat(outcomes).isEmpty();
+
+        replyAsShard(THIRD, 1, 2);
+
+        assertListed();
+        assertThat(queriedNodes()).hasSize(6);
+        assertThat(bench.pendingTimers()).isZero();
+    }
+
+    @Test
+    void endsPageBeforeRequestThatIncludesDamagedPartition() {
+        listAllAfterEmptyPartition();
+
+        reject(SECOND, new Failure.StorageFailed("damaged", Failure.Effect.NONE));
+        replyAsShard(SELF, 0, 1);
+        replyAsShard(THIRD, 0, 1);
+
+        SlotSet rest = SlotSet.ALL.from(Layouts.ring(3).slotsPerPartition());
+        assertThat(outcomes).containsExactly(new KeysOutcome.ListedKeys(List.of(), rest, null));
     }
 
     @Test
@@ -216,8 +270,7 @@ class KeyScannerTest {
         bench.shard.keys(
                 new KeysCall(
                         "cache",
-                        SLOT,
-                        SLOT,
+                        SlotSet.range(SLOT, SLOT),
                         null,
                         10,
                         Consistency.QUORUM,

@@ -4,20 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
+import io.murmur.cluster.message.SyncReply.Shard;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.Slots;
 import io.murmur.model.Version;
-import java.util.Arrays;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.Layouts;
+import io.murmur.quorum.read.PartitionQuery.ShardReply;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MergedKeyListingTest {
 
     private static final NodeId WRITER = new NodeId(1, 1);
     private static final long NOW = 1_000;
-    private static final Key MARK = RangeTombstone.key("sessions", 0, 9);
+    private static final Key MARK = RangeTombstone.key("sessions", 0, Slots.COUNT - 1);
+    private static final Ring RING = Layouts.ring(3);
 
     /** Returns a key in a fixed slot, so that keys sort alphabetically. */
     private static Key key(String name) {
@@ -33,62 +40,83 @@ class MergedKeyListingTest {
     }
 
     private static HeadsReply lastPage(Head... heads) {
-        return new HeadsReply(1, 1, null, List.of(heads), false);
+        return new HeadsReply(1, 1, Shard.ONLY, List.of(Optional.empty()), List.of(heads), false);
     }
 
     private static HeadsReply partialPage(Head... heads) {
-        return new HeadsReply(1, 1, null, List.of(heads), true);
+        return new HeadsReply(1, 1, Shard.ONLY, List.of(Optional.empty()), List.of(heads), true);
     }
 
-    private static KeysOutcome.ListedKeys merge(HeadsReply... pages) {
-        return MergedKeyListing.of(Arrays.asList(pages)).live(NOW);
+    private static HeadsReply clearedPage(Version cleared, Head... heads) {
+        return new HeadsReply(1, 1, Shard.ONLY, List.of(Optional.of(cleared)), List.of(heads), false);
+    }
+
+    private static MergedKeyListing merge(HeadsReply... pages) {
+        return merge(100, pages);
+    }
+
+    private static MergedKeyListing merge(int limit, HeadsReply... pages) {
+        List<Integer> partitions = List.of(RING.partitionOf(key("").slot()));
+        return MergedKeyListing.of(
+                RING,
+                RING.slotsOf(partitions),
+                Stream.of(pages).map(page -> new ShardReply<>(partitions, page)).toList(),
+                limit);
+    }
+
+    @Test
+    void endsAtLimitIfReplicasHaveDifferentKeys() {
+        MergedKeyListing page = merge(2, lastPage(live("a", 1), live("c", 1)), lastPage(live("b", 1)));
+
+        assertThat(page.live(NOW)).containsExactly(key("a"), key("b"));
+        assertThat(page.last()).isEqualTo(key("b"));
     }
 
     @Test
     void listsKeyHeldByOneReplica() {
-        assertThat(merge(lastPage(live("a", 1)), lastPage(live("b", 1))).live()).containsExactly(key("a"), key("b"));
+        assertThat(merge(lastPage(live("a", 1)), lastPage(live("b", 1))).live(NOW)).containsExactly(key("a"), key("b"));
     }
 
     @Test
     void highestVersionDecidesExistence() {
-        KeysOutcome.ListedKeys page = merge(
+        MergedKeyListing page = merge(
                 lastPage(live("a", 1), until("b", 2, 0), live("c", 3)),
                 lastPage(until("a", 2, 0), live("b", 1), live("c", 2)));
 
-        assertThat(page.live()).containsExactly(key("c"));
+        assertThat(page.live(NOW)).containsExactly(key("c"));
     }
 
     @Test
     void clearOnOneReplicaHidesKeysOfOthers() {
-        HeadsReply cleared = new HeadsReply(1, 1, new Version(5, WRITER), List.of(live("c", 6)), false);
+        HeadsReply cleared = clearedPage(new Version(5, WRITER), live("c", 6));
 
-        KeysOutcome.ListedKeys page = merge(cleared, lastPage(live("a", 1), live("b", 5), live("d", 7)));
+        MergedKeyListing page = merge(cleared, lastPage(live("a", 1), live("b", 5), live("d", 7)));
 
-        assertThat(page.live()).containsExactly(key("c"), key("d"));
+        assertThat(page.live(NOW)).containsExactly(key("c"), key("d"));
     }
 
     @Test
     void tombstoneWinsVersionTie() {
-        assertThat(merge(lastPage(live("a", 1)), lastPage(until("a", 1, 0))).live())
+        assertThat(merge(lastPage(live("a", 1)), lastPage(until("a", 1, 0))).live(NOW))
                 .isEmpty();
-        assertThat(merge(lastPage(until("a", 1, 0)), lastPage(live("a", 1))).live())
+        assertThat(merge(lastPage(until("a", 1, 0)), lastPage(live("a", 1))).live(NOW))
                 .isEmpty();
     }
 
     @Test
     void omitsExpiredKeys() {
-        assertThat(merge(lastPage(until("a", 1, NOW), until("b", 1, NOW + 1))).live())
+        assertThat(merge(lastPage(until("a", 1, NOW), until("b", 1, NOW + 1))).live(NOW))
                 .containsExactly(key("b"));
     }
 
     @Test
     void stopsAtEarliestEndOfPartialPage() {
-        KeysOutcome.ListedKeys page = merge(
+        MergedKeyListing page = merge(
                 partialPage(live("a", 1), live("b", 1)),
                 partialPage(live("a", 1), live("d", 1)),
                 lastPage(live("b", 2), live("c", 1)));
 
-        assertThat(page.live()).containsExactly(key("a"), key("b"));
+        assertThat(page.live(NOW)).containsExactly(key("a"), key("b"));
         assertThat(page.last()).isEqualTo(key("b"));
     }
 
@@ -100,22 +128,22 @@ class MergedKeyListingTest {
     @Test
     void changedKeysIncludeDeletedAndExpired() {
         MergedKeyListing merged =
-                MergedKeyListing.of(List.of(lastPage(live("a", 1), until("b", 2, 0)), lastPage(until("c", 1, NOW))));
+                merge(lastPage(live("a", 1), until("b", 2, 0)), lastPage(until("c", 1, NOW)));
 
-        assertThat(merged.changed(MARK, 0).live()).containsExactly(key("a"), key("b"), key("c"));
+        assertThat(merged.changed("sessions", 0)).containsExactly(key("a"), key("b"), key("c"));
     }
 
     @Test
     void changedKeysReportClearButNotEviction() {
         Version cleared = new Version(NOW << 16, WRITER);
-        HeadsReply after = new HeadsReply(1, 1, cleared, List.of(), false);
-        HeadsReply evicted = new HeadsReply(1, 1, new Version(NOW << 16, NodeId.GREATEST), List.of(), false);
+        HeadsReply after = clearedPage(cleared);
+        HeadsReply evicted = clearedPage(new Version(NOW << 16, NodeId.GREATEST));
 
-        assertThat(MergedKeyListing.of(List.of(after)).changed(MARK, NOW).live())
+        assertThat(merge(after).changed("sessions", NOW))
                 .containsExactly(MARK);
-        assertThat(MergedKeyListing.of(List.of(after)).changed(MARK, NOW + 1).live())
+        assertThat(merge(after).changed("sessions", NOW + 1))
                 .isEmpty();
-        assertThat(MergedKeyListing.of(List.of(evicted)).changed(MARK, NOW).live())
+        assertThat(merge(evicted).changed("sessions", NOW))
                 .isEmpty();
     }
 }

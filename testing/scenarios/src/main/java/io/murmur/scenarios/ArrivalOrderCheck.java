@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -125,5 +126,11 @@ final class ArrivalOrderCheck implements Storage {
     @Override
     public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         storage.scan(firstSlot, lastSlot, after, limit, callback);
+    }
+
+    @Override
+    public void scanCache(
+            String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+        storage.scanCache(cache, slots, after, limit, callback);
     }
 }

@@ -46,7 +46,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
@@ -705,42 +705,30 @@ final class MurmurProcess implements SimulatedProcess {
             callback.accept(null);
         } else {
             long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();
-            list(cache, 0, Slots.COUNT, null, deadlineNanos, new ArrayList<>(), callback);
+            list(cache, SlotSet.ALL, null, deadlineNanos, new ArrayList<>(), callback);
         }
     }
 
-    /** Lists keys one partition at a time, in small pages. */
+    /** Lists keys in small pages. */
     private void list(
             String cache,
-            int firstSlot,
-            int endSlot,
+            SlotSet slots,
             @Nullable Key after,
             long deadlineNanos,
             List<Key> found,
             Consumer<@Nullable List<Key>> callback) {
-        int partitions = Objects.requireNonNull(engine.ring()).partitions();
-        int next = firstSlot + Slots.COUNT / partitions;
-        KeysCall call = new KeysCall(
-                cache,
-                firstSlot,
-                next - 1,
-                after,
-                KEYS_PER_PAGE,
-                mutant.mutateListingLevel(Consistency.QUORUM),
-                deadlineNanos,
-                null);
+        if (slots.isEmpty()) {
+            callback.accept(found);
+            return;
+        }
+        Consistency level = mutant.mutateListingLevel(Consistency.QUORUM);
+        KeysCall call = new KeysCall(cache, slots, after, KEYS_PER_PAGE, level, deadlineNanos, null);
         engine.keys(call, environment.shard(), outcome -> {
             switch (outcome) {
                 case KeysOutcome.Failed ignored -> callback.accept(null);
                 case KeysOutcome.ListedKeys page -> {
                     found.addAll(page.live());
-                    if (page.last() != null) {
-                        list(cache, firstSlot, endSlot, page.last(), deadlineNanos, found, callback);
-                    } else if (next < endSlot) {
-                        list(cache, next, endSlot, null, deadlineNanos, found, callback);
-                    } else {
-                        callback.accept(found);
-                    }
+                    list(cache, page.rest(), page.last(), deadlineNanos, found, callback);
                 }
             }
         });
@@ -750,39 +738,22 @@ final class MurmurProcess implements SimulatedProcess {
     public void countInCluster(String cache, Duration timeout, LongConsumer callback) {
         if (engine.ring() == null) {
             callback.accept(-1);
-        } else {
-            countFrom(cache, 0, environment.clock().monotonicNanos() + timeout.toNanos(), 0, callback);
-        }
-    }
-
-    private void countFrom(String cache, int firstSlot, long deadlineNanos, long total, LongConsumer callback) {
-        if (firstSlot == Slots.COUNT) {
-            callback.accept(total);
             return;
         }
-        int next = firstSlot + Objects.requireNonNull(engine.ring()).slotsPerPartition();
-        LongConsumer onCount = keys -> {
-            if (keys < 0) {
-                callback.accept(-1);
-            } else {
-                countFrom(cache, next, deadlineNanos, total + keys, callback);
-            }
-        };
+        long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();
         CountCall call =
-                new CountCall(cache, firstSlot, next - 1, mutant.mutateListingLevel(Consistency.QUORUM), deadlineNanos);
-        engine.shardOf(RangeTombstone.key(cache, firstSlot, next - 1)).countKeys(call, environment.shard(), outcome -> {
+                new CountCall(cache, SlotSet.ALL, mutant.mutateListingLevel(Consistency.QUORUM), deadlineNanos);
+        engine.countKeys(call, environment.shard(), outcome -> {
             switch (outcome) {
-                case CountOutcome.Counted counted -> onCount.accept(counted.keys());
-                case CountOutcome.Failed ignored -> onCount.accept(-1);
-                case CountOutcome.NeedsListing ignored ->
+                case CountOutcome.Failed ignored -> callback.accept(-1);
+                case CountOutcome.Counted counted ->
                     list(
                             cache,
-                            firstSlot,
-                            next,
+                            counted.uncounted(),
                             null,
                             deadlineNanos,
                             new ArrayList<>(),
-                            keys -> onCount.accept(keys == null ? -1 : keys.size()));
+                            keys -> callback.accept(keys == null ? -1 : counted.keys() + keys.size()));
             }
         });
     }

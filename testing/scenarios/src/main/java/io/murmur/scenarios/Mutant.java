@@ -60,6 +60,7 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TagRecord;
@@ -101,6 +102,7 @@ import io.murmur.simulation.SimulatedProcess;
 import io.murmur.storage.ReplicaStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -881,7 +883,7 @@ enum Mutant {
             List<SyncReply.Head> heads = page.heads().stream()
                     .map(head -> new SyncReply.Head(head.key(), head.version(), head.liveUntilMillis(), false))
                     .toList();
-            return new SyncReply.HeadsReply(page.id(), page.epoch(), page.cleared(), heads, page.more());
+            return new SyncReply.HeadsReply(page.id(), page.epoch(), page.shard(), page.cleared(), heads, page.more());
         }
     },
 
@@ -889,12 +891,7 @@ enum Mutant {
     COMPARE_ONLY_KEY_COUNTS("KeyCountsAndPatternsTest#countsKeysThatEachReplicaHasOnlyPartly") {
         @Override
         Message mutateSentMessage(Message message) {
-            return message instanceof SyncReply.KeysCounted reply && reply.live() != null
-                    ? new SyncReply.KeysCounted(
-                            reply.id(),
-                            reply.epoch(),
-                            new KeySetDigest(reply.live().count(), 0))
-                    : message;
+            return withCounts(message, live -> live.map(keys -> new KeySetDigest(keys.count(), 0)));
         }
     },
 
@@ -907,7 +904,7 @@ enum Mutant {
                             m.id(),
                             m.epoch(),
                             m.deadlineNanos(),
-                            m.partition(),
+                            m.partitions(),
                             m.cache(),
                             m.firstSlot(),
                             m.lastSlot(),
@@ -920,9 +917,7 @@ enum Mutant {
     SKIP_UNCOUNTED_PARTITIONS("LockedKeyListingTest#countsOnlyTheKeyThatHasAValue") {
         @Override
         Message mutateSentMessage(Message message) {
-            return message instanceof SyncReply.KeysCounted reply && reply.live() == null
-                    ? new SyncReply.KeysCounted(reply.id(), reply.epoch(), new KeySetDigest(0, 0))
-                    : message;
+            return withCounts(message, live -> live.or(() -> Optional.of(new KeySetDigest(0, 0))));
         }
     },
 
@@ -933,8 +928,46 @@ enum Mutant {
             return message instanceof SyncReply.HeadsReply page
                             && page.more()
                             && page.heads().getLast().version().equals(Version.ZERO)
-                    ? new SyncReply.HeadsReply(page.id(), page.epoch(), page.cleared(), page.heads(), false)
+                    ? new SyncReply.HeadsReply(
+                            page.id(), page.epoch(), page.shard(), page.cleared(), page.heads(), false)
                     : message;
+        }
+    },
+
+    /** A replica that has run out of time reports the remaining partitions as listed. */
+    SKIP_UNSCANNED_PARTITIONS("KeyCountsAndPatternsTest#continuesWhereSlowReplicaStopped") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return withClears(message, cleared -> Stream.concat(cleared.stream(), Stream.generate(Optional::<Version>empty))
+                    .limit(Slots.COUNT)
+                    .toList());
+        }
+    },
+
+    /** A replica that lists several partitions reports the clear of the first one for all of them. */
+    REPORT_FIRST_PARTITIONS_CLEAR("KeyCountsAndPatternsTest#appliesEachClearToItsPartition") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return withClears(message, cleared -> Collections.nCopies(cleared.size(), cleared.getFirst()));
+        }
+    },
+
+    /** A replica that counts several partitions checks the epoch of only the first one. */
+    CHECK_FIRST_PARTITIONS_EPOCH("KeyCountsAndPatternsTest#rejectsRequestIfAnyPartitionHasMoved") {
+        @Override
+        SyncRequest mutateSyncRequest(SyncRequest request, NodeId from, NodeEnvironment environment) {
+            Ring ring = environment.ring().get();
+            return request instanceof SyncRequest.CountKeys m && m.epoch() == ring.ownershipEpoch(m.partition())
+                    ? new SyncRequest.CountKeys(
+                            m.id(),
+                            ring.ownershipEpoch(m.partitions()),
+                            m.deadlineNanos(),
+                            m.partitions(),
+                            m.cache(),
+                            m.firstSlot(),
+                            m.lastSlot(),
+                            m.wallMillis())
+                    : request;
         }
     },
 
@@ -3385,6 +3418,31 @@ enum Mutant {
         public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
             storage.scan(firstSlot, lastSlot, after, limit, callback);
         }
+
+        @Override
+        public void scanCache(
+                String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+            storage.scanCache(cache, slots, after, limit, callback);
+        }
+    }
+
+    /** Changes the clear versions of the partitions, if the message lists keys. */
+    private static Message withClears(Message message, UnaryOperator<List<Optional<Version>>> change) {
+        return message instanceof SyncReply.HeadsReply page
+                ? new SyncReply.HeadsReply(
+                        page.id(), page.epoch(), page.shard(), change.apply(page.cleared()), page.heads(), page.more())
+                : message;
+    }
+
+    /** Changes the count of each partition, if the message reports such counts. */
+    private static Message withCounts(Message message, UnaryOperator<Optional<KeySetDigest>> change) {
+        return message instanceof SyncReply.KeysCounted reply
+                ? new SyncReply.KeysCounted(
+                        reply.id(),
+                        reply.epoch(),
+                        reply.shard(),
+                        reply.live().stream().map(change).toList())
+                : message;
     }
 
     /** Returns a storage that derives the last change of each cell from its version. */

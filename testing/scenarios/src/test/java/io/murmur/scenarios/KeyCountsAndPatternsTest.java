@@ -4,18 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
@@ -24,22 +31,20 @@ import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Verifies the counts and the pattern matching of replicas that have missed writes and are never repaired. */
+/** Verifies the results and the cost of listings and counts, also if replicas have missed writes. */
 class KeyCountsAndPatternsTest {
 
     private static final NodeId A = new NodeId(1, 1);
     private static final NodeId B = new NodeId(2, 2);
     private static final NodeId C = new NodeId(3, 3);
-    private static final Ring RING = RingPlanner.first(
-            16,
-            3,
-            Stream.of(A, B, C)
-                    .map(id -> new Member(id, "n" + id.low(), "host", 7000, "region", "zone", 1))
-                    .toList());
+    private static final Ring RING = ring(16);
     private static final String CACHE = ClusterScenario.CACHE.name();
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -117,6 +122,115 @@ class KeyCountsAndPatternsTest {
         return cluster.list(key("m*"));
     }
 
+    @Test
+    void scansSparseCacheWithFewRequests() {
+        Cluster cluster = new Cluster(Mutant.NONE, ring(1024));
+        List<Key> keys = cluster.fill(14);
+
+        assertThat(cluster.listAll(64)).isEqualTo(keys);
+        assertThat(cluster.takeRequestCount("Heads")).isBetween(4L, 5L);
+        assertThat(cluster.count()).isEqualTo(14);
+        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(2L, 3L);
+    }
+
+    @Test
+    void listsOnePartitionIfItFillsThePage() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.fill(200);
+
+        assertThat(cluster.page(0, null, 4).live()).hasSize(4);
+        assertThat(cluster.takeRequestCount("Heads")).isEqualTo(2);
+    }
+
+    @Test
+    void feedConsumerCatchesUpWithFewRequestsAlsoAfterItsNodeIsKilled() {
+        Cluster cluster = new Cluster(Mutant.NONE, ring(1024));
+        List<Key> keys = cluster.fill(300);
+
+        List<Key> received = new ArrayList<>();
+        ChangePosition position = cluster.catchUp(C, ChangePosition.START, received);
+        assertThat(received).isEqualTo(keys);
+        // A simulated node's reply holds only about 20 keys.
+        assertThat(cluster.takeRequestCount("Heads")).isLessThan(150);
+
+        cluster.world.kill(C);
+        received.clear();
+        cluster.catchUp(A, position, received);
+        assertThat(received).isEqualTo(keys);
+        assertThat(cluster.takeRequestCount("Heads")).isLessThan(150);
+    }
+
+    @Test
+    void queriesEachPartitionSeparatelyUntilTheUpgradeIsFinalized() {
+        Cluster cluster = new Cluster(Mutant.NONE, RING.withVersion(ClusterVersion.V4));
+        List<Key> keys = cluster.fill(14);
+
+        assertThat(cluster.listAll(64)).isEqualTo(keys);
+        assertThat(cluster.takeRequestCount("Heads")).isEqualTo(2 * 16);
+        assertThat(cluster.count()).isEqualTo(14);
+        assertThat(cluster.takeRequestCount("CountKeys")).isEqualTo(2 * 16);
+    }
+
+    @Test
+    void continuesWhereSlowReplicaStopped() {
+        Cluster cluster = withSlowReplica(Mutant.NONE);
+        assertThat(cluster.listAll(64)).hasSize(8);
+        assertThat(cluster.count()).isEqualTo(8);
+        assertThat(cluster.takeRequestCount("CountKeys")).isGreaterThan(3);
+
+        assertThat(withSlowReplica(Mutant.SKIP_UNSCANNED_PARTITIONS).listAll(64)).hasSizeLessThan(8);
+    }
+
+    private static Cluster withSlowReplica(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant, ring(1024));
+        cluster.fill(8);
+        List.of(A, B, C).forEach(node -> cluster.world.slowDisk(node, 200));
+        return cluster;
+    }
+
+    @Test
+    void appliesEachClearToItsPartition() {
+        assertThat(listAfterMissedClear(Mutant.NONE)).containsExactly(inPartition(5));
+        assertThat(listAfterMissedClear(Mutant.REPORT_FIRST_PARTITIONS_CLEAR)).contains(inPartition(9));
+    }
+
+    private static List<Key> listAfterMissedClear(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        cluster.put(inPartition(5), A, B, C);
+        cluster.put(inPartition(9), A, B, C);
+        Key rangeTombstone = RangeTombstone.key(CACHE, RING.firstSlot(9), RING.lastSlot(9));
+        cluster.write(rangeTombstone, RangeTombstone.cell(cluster.nextVersion()), B, C);
+        return cluster.listAll(64);
+    }
+
+    @Test
+    void rejectsRequestIfAnyPartitionHasMoved() {
+        assertThat(countWithStaleRing(Mutant.NONE))
+                .isEqualTo(new SyncReply.Refused(1, 2, new Failure.StaleRing(2, Failure.Effect.NONE)));
+        assertThat(countWithStaleRing(Mutant.CHECK_FIRST_PARTITIONS_EPOCH)).isInstanceOf(SyncReply.KeysCounted.class);
+    }
+
+    private static Message countWithStaleRing(Mutant mutant) {
+        List<List<NodeId>> owners = Collections.nCopies(2, List.of(A, B, C));
+        Cluster cluster =
+                new Cluster(mutant, new Ring(2, 2, 3, RING.members(), owners, RING.voters(), List.of(1L, 2L), null));
+        return cluster.send(
+                A, new SyncRequest.CountKeys(1, 1, cluster.deadline(), List.of(0, 1), CACHE, 0, Slots.COUNT - 1, 1));
+    }
+
+    private static Ring ring(int partitions) {
+        return RingPlanner.first(
+                partitions,
+                3,
+                Stream.of(A, B, C)
+                        .map(id -> new Member(id, "n" + id.low(), "host", 7000, "region", "zone", 1))
+                        .toList());
+    }
+
+    private static Key inPartition(int partition) {
+        return Key.inSlot(CACHE, KeyKind.ENTRY, RING.firstSlot(partition), "");
+    }
+
     private static Key key(String name) {
         return Key.of(CACHE, "{slot}" + name);
     }
@@ -124,17 +238,24 @@ class KeyCountsAndPatternsTest {
     /** Three nodes, of which A coordinates. Writes go directly to the chosen replicas. */
     private static final class Cluster {
         private final List<Message> replies = new ArrayList<>();
+        private final List<String> transcript = new ArrayList<>();
+        private final Ring ring;
         private final World world;
         private final ClientEnvironment client;
 
         Cluster(Mutant mutant) {
+            this(mutant, RING);
+        }
+
+        Cluster(Mutant mutant, Ring ring) {
+            this.ring = ring;
             world = new World(
                     1,
                     WorldSettings.DEFAULT,
                     MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE),
-                    Transcript.NONE);
+                    Transcript.to(transcript::add));
             List.of(A, B, C).forEach(node -> world.addNode(node, "n" + node.low()));
-            world.publish(RING);
+            world.publish(ring);
             client = world.addClient(new NodeId(9, 9), "client", (from, reply) -> replies.add(reply));
             world.startAll();
             world.run(Duration.ofSeconds(1));
@@ -146,12 +267,65 @@ class KeyCountsAndPatternsTest {
         }
 
         void put(String name, NodeId... replicas) {
-            write(key(name), new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[1])), replicas);
+            put(key(name), replicas);
+        }
+
+        void put(Key key, NodeId... replicas) {
+            write(key, new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(new byte[1])), replicas);
+        }
+
+        /** Writes keys to all replicas, and returns them in key order. */
+        List<Key> fill(int count) {
+            List<Key> keys = IntStream.range(0, count)
+                    .mapToObj(number -> Key.of(CACHE, "key:" + number))
+                    .sorted()
+                    .toList();
+            keys.forEach(key -> put(key, A, B, C));
+            return keys;
+        }
+
+        /** Returns the number of requests of a type that nodes have received since the last call. */
+        long takeRequestCount(String type) {
+            long count = transcript.stream()
+                    .filter(line -> line.contains(type + " of partition"))
+                    .count();
+            transcript.clear();
+            return count;
+        }
+
+        ClientReply.Keys page(int slot, @Nullable Key after, int limit) {
+            ClientRequest request =
+                    new ClientRequest.GetKeys(1, 0, deadline(), CACHE, slot, after, limit, Consistency.QUORUM, 0, null);
+            return (ClientReply.Keys) ((ClientReply.One) send(A, request)).result();
+        }
+
+        List<Key> listAll(int limit) {
+            ClientReply.Keys page = page(0, null, limit);
+            List<Key> found = new ArrayList<>(page.live());
+            while (page.nextSlot() != ClientReply.Keys.NO_SLOT) {
+                page = page(page.nextSlot(), page.after(), limit);
+                found.addAll(page.live());
+            }
+            return found;
+        }
+
+        /** Opens a change feed at a node, and returns the position after the scan that follows. */
+        ChangePosition catchUp(NodeId node, ChangePosition from, List<Key> received) {
+            long startNanos = world.nowNanos();
+            ChangePosition position = from;
+            while (position.equals(from) || position.isScanning()) {
+                Message reply = send(node, position.request(1, 0, deadline(), CACHE, ClientRequest.MAX_BATCH, 0xFFFF));
+                ChangePosition.PollResult result = position.advance(((ClientReply.One) reply).result());
+                received.addAll(result.keys());
+                position = result.next();
+            }
+            assertThat(Duration.ofNanos(world.nowNanos() - startNanos)).isLessThan(Duration.ofSeconds(2));
+            return position;
         }
 
         void write(Key key, Cell cell, NodeId... replicas) {
             for (NodeId replica : replicas) {
-                assertThat(send(replica, new PeerRequest.Write(1, RING.epoch(), deadline(), key, cell, null)))
+                assertThat(send(replica, new PeerRequest.Write(1, ring.epoch(), deadline(), key, cell, null)))
                         .isNotInstanceOf(PeerReply.Refused.class);
             }
         }

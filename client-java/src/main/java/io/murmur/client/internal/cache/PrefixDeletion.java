@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PrefixDeletion {
 
-    /** A page covers at most one partition, so a single range would need a round trip for each partition. */
-    private static final int MAX_RANGES = 16;
-
     private static final int MAX_BATCH_BYTES = 1 << 20;
 
     /** The unlisted rest of a slot range. {@code after} and {@code endSlot} are exclusive. */
@@ -53,7 +50,7 @@ public final class PrefixDeletion {
     public CompletableFuture<Long> start() {
         requests.router().observed("deleteByPrefix", requests.cacheName(), future);
         Ring ring = requests.router().ring();
-        int count = ring == null ? 1 : Math.min(MAX_RANGES, ring.partitions());
+        int count = ring == null ? 1 : Math.min(ClientRequest.PREFIX_RANGES, ring.partitions());
         int slots = Slots.COUNT / count;
         startRound(IntStream.range(0, count)
                 .mapToObj(index -> new Range(index * slots, null, (index + 1) * slots))

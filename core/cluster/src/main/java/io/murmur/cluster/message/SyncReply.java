@@ -7,10 +7,11 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /** A replica's reply to a {@link SyncRequest}. */
 public sealed interface SyncReply extends PeerMessage, Message.Reply {
@@ -53,20 +54,64 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
     record SlotVersionsReply(long id, long epoch, List<KeyDigest> keys, boolean more) implements SyncReply {}
 
     /**
+     * One shard's reply to a {@link SyncRequest.KeysRequest}. It covers the first of the requested partitions that
+     * belong to the shard, and as many of the following ones as the shard could scan in a short time.
+     */
+    sealed interface KeysReply extends SyncReply {
+
+        Shard shard();
+
+        /** Returns the number of partitions that this reply covers, at least 1. */
+        int covered();
+
+        @Override
+        default int sinceVersion() {
+            return shard().equals(Shard.ONLY) && covered() == 1 ? ClusterVersion.V4 : ClusterVersion.V5;
+        }
+    }
+
+    /** Identifies one of the {@code count} shards of a node. */
+    record Shard(int index, int count) {
+
+        /** Stands for a shard that has all requested partitions. */
+        public static final Shard ONLY = new Shard(0, 1);
+
+        /** Returns the given partitions that belong to this shard. */
+        public List<Integer> select(List<Integer> partitions) {
+            return count == 1
+                    ? partitions
+                    : partitions.stream().filter(one -> one % count == index).toList();
+        }
+    }
+
+    /**
      * The metadata of the requested keys, in key order. See {@link Entries} for {@code more}.
      *
-     * @param cleared the version of the replica's range tombstone, which also hides cells of other replicas; null if
-     *     the cache was never cleared
+     * @param cleared for each covered partition, the version of the replica's range tombstone, which also hides cells
+     *     of other replicas; empty if the cache was never cleared
      */
-    record HeadsReply(long id, long epoch, @Nullable Version cleared, List<Head> heads, boolean more)
-            implements SyncReply {}
+    record HeadsReply(long id, long epoch, Shard shard, List<Optional<Version>> cleared, List<Head> heads, boolean more)
+            implements KeysReply {
+
+        @Override
+        public int covered() {
+            return cleared.size();
+        }
+    }
 
     /**
      * The result of counting keys.
      *
-     * @param live null if the keys must be listed, because some are locked or have tags, or too many need a scan
+     * @param live the keys of each covered partition; empty if they must be listed, because some are locked or have
+     *     tags, or too many need a scan
      */
-    record KeysCounted(long id, long epoch, @Nullable KeySetDigest live) implements SyncReply {}
+    record KeysCounted(long id, long epoch, Shard shard, List<Optional<KeySetDigest>> live) implements KeysReply {
+
+        @Override
+        public int covered() {
+            return live.size();
+        }
+    }
 
     /**
      * Summarizes a set of keys, regardless of their values and versions.

@@ -124,8 +124,30 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     }
 
     /**
-     * Lists the next keys of a cache in the slots {@code firstSlot..lastSlot} in key order, with metadata but without
-     * values. Includes tombstones and expired values.
+     * A request for a cache's keys in the slots {@code firstSlot..lastSlot} of one or more partitions. Each shard that
+     * has some of the partitions sends a {@link SyncReply.KeysReply}. {@link #epoch} is their
+     * {@linkplain io.murmur.model.ring.Ring#ownershipEpoch(List) highest ownership epoch}.
+     */
+    sealed interface KeysRequest extends SyncRequest {
+
+        /** Returns the partitions in ascending order. More than one needs cluster version 5. */
+        List<Integer> partitions();
+
+        /** Returns the first slot, which is in the first partition. */
+        int firstSlot();
+
+        /** Returns the last slot, which is in the last partition. */
+        int lastSlot();
+
+        @Override
+        default int partition() {
+            return partitions().getFirst();
+        }
+    }
+
+    /**
+     * Lists the next keys of a cache in key order, with metadata but without values. Includes tombstones and expired
+     * values.
      *
      * @param limit the maximum number of keys, at least 1
      * @param changedSinceMillis selects keys written or expired since this time, in milliseconds since the Unix epoch;
@@ -139,7 +161,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long id,
             long epoch,
             long deadlineNanos,
-            int partition,
+            List<Integer> partitions,
             String cache,
             int firstSlot,
             int lastSlot,
@@ -148,13 +170,13 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long changedSinceMillis,
             byte @Nullable [] pattern,
             KeyKind kind)
-            implements SyncRequest {
+            implements KeysRequest {
         // NullAway does not see the annotation of the array in a compact constructor.
         public Heads(
                 long id,
                 long epoch,
                 long deadlineNanos,
-                int partition,
+                List<Integer> partitions,
                 String cache,
                 int firstSlot,
                 int lastSlot,
@@ -170,7 +192,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.id = id;
             this.epoch = epoch;
             this.deadlineNanos = deadlineNanos;
-            this.partition = partition;
+            this.partitions = partitions;
             this.cache = cache;
             this.firstSlot = firstSlot;
             this.lastSlot = lastSlot;
@@ -183,12 +205,12 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
 
         @Override
         public int sinceVersion() {
-            return kind == KeyKind.ENTRY ? ClusterVersion.V4 : ClusterVersion.V5;
+            return kind == KeyKind.ENTRY && partitions.size() == 1 ? ClusterVersion.V4 : ClusterVersion.V5;
         }
     }
 
     /**
-     * Counts the live keys of a cache in the slots {@code firstSlot..lastSlot}.
+     * Counts the live keys of a cache in each partition.
      *
      * @param wallMillis the coordinator's time, which determines the expired values, in epoch milliseconds
      */
@@ -196,12 +218,18 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             long id,
             long epoch,
             long deadlineNanos,
-            int partition,
+            List<Integer> partitions,
             String cache,
             int firstSlot,
             int lastSlot,
             long wallMillis)
-            implements SyncRequest {}
+            implements KeysRequest {
+
+        @Override
+        public int sinceVersion() {
+            return partitions.size() == 1 ? ClusterVersion.V4 : ClusterVersion.V5;
+        }
+    }
 
     private static void checkCount(int count, int limit) {
         if (count < 1 || count > limit) {

@@ -12,8 +12,10 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.FailureCodec;
 import io.murmur.protocol.wire.FieldCodec;
@@ -23,6 +25,9 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes the fields of {@link SyncRequest} and {@link SyncReply} messages that follow the common header.
@@ -30,7 +35,7 @@ import java.util.List;
 final class SyncCodec {
 
     private static final int MATCHING_HEADS = 68;
-    private static final int HEADS_OF_KIND = 69;
+    private static final int HEADS_V5 = 69;
     private static final int PAGE = 70;
     private static final int SLOT_DIGESTS = 71;
     private static final int SLOT_VERSIONS = 72;
@@ -51,6 +56,9 @@ final class SyncCodec {
     private static final int LEAF_DIGESTS_REPLY = 87;
     private static final int HEADS_REPLY = 88;
     private static final int KEYS_COUNTED = 89;
+    private static final int COUNT_KEYS_V5 = 123;
+    private static final int HEADS_REPLY_V5 = 124;
+    private static final int KEYS_COUNTED_V5 = 125;
 
     /** Maximum number of entries in one reply. In practice, the frame size limit is reached first. */
     private static final int MAX_ENTRIES = 1 << 20;
@@ -60,11 +68,11 @@ final class SyncCodec {
     private SyncCodec() {}
 
     static boolean isRequest(int type) {
-        return type >= MATCHING_HEADS && type <= COUNT_KEYS;
+        return (type >= MATCHING_HEADS && type <= COUNT_KEYS) || type == COUNT_KEYS_V5;
     }
 
     static boolean isReply(int type) {
-        return type >= ENTRIES && type <= KEYS_COUNTED;
+        return (type >= ENTRIES && type <= KEYS_COUNTED) || type == HEADS_REPLY_V5 || type == KEYS_COUNTED_V5;
     }
 
     static int typeOf(SyncRequest request) {
@@ -93,13 +101,13 @@ final class SyncCodec {
             return LEAF_DIGESTS;
         }
         if (request instanceof SyncRequest.Heads m) {
-            if (m.kind() != KeyKind.ENTRY) {
-                return HEADS_OF_KIND;
+            if (isV5(m)) {
+                return HEADS_V5;
             }
             return m.pattern() == null ? HEADS : MATCHING_HEADS;
         }
         if (request instanceof SyncRequest.CountKeys) {
-            return COUNT_KEYS;
+            return isV5(request) ? COUNT_KEYS_V5 : COUNT_KEYS;
         }
         throw new IllegalStateException("unknown sync request type: " + request);
     }
@@ -130,10 +138,10 @@ final class SyncCodec {
             return LEAF_DIGESTS_REPLY;
         }
         if (reply instanceof SyncReply.HeadsReply) {
-            return HEADS_REPLY;
+            return isV5(reply) ? HEADS_REPLY_V5 : HEADS_REPLY;
         }
         if (reply instanceof SyncReply.KeysCounted) {
-            return KEYS_COUNTED;
+            return isV5(reply) ? KEYS_COUNTED_V5 : KEYS_COUNTED;
         }
         throw new IllegalStateException("unknown sync reply type: " + reply);
     }
@@ -176,20 +184,22 @@ final class SyncCodec {
             out.writeLong(m.purgeBoundaryMillis());
             writeNumbers(out, m.partitions(), SyncRequest.MAX_PARTITIONS);
         } else if (request instanceof SyncRequest.Heads m) {
-            out.writeCount(m.partition(), Slots.COUNT - 1);
+            writePartitions(out, m);
             CellCodec.writeCache(out, m.cache());
             out.writeCount(m.firstSlot(), Slots.COUNT - 1);
             out.writeCount(m.lastSlot(), Slots.COUNT - 1);
             CellCodec.writeOptionalKey(out, m.after());
             out.writeCount(m.limit(), SyncRequest.MAX_HEADS);
             out.writeVarint(m.changedSinceMillis());
+            if (isV5(m)) {
+                out.writeCount(m.kind().code(), MAX_KIND);
+                out.writeByte(m.pattern() == null ? 0 : 1);
+            }
             if (m.pattern() != null) {
                 out.writeBytes(m.pattern(), Glob.MAX_BYTES);
-            } else if (m.kind() != KeyKind.ENTRY) {
-                out.writeCount(m.kind().code(), MAX_KIND);
             }
         } else if (request instanceof SyncRequest.CountKeys m) {
-            out.writeCount(m.partition(), Slots.COUNT - 1);
+            writePartitions(out, m);
             CellCodec.writeCache(out, m.cache());
             out.writeCount(m.firstSlot(), Slots.COUNT - 1);
             out.writeCount(m.lastSlot(), Slots.COUNT - 1);
@@ -265,32 +275,48 @@ final class SyncCodec {
                 atLeastOne(partitions.size());
                 yield new SyncRequest.Purge(id, epoch, deadlineNanos, purgeBoundaryMillis, partitions);
             }
-            case HEADS, MATCHING_HEADS, HEADS_OF_KIND ->
-                new SyncRequest.Heads(
-                        id,
-                        epoch,
-                        deadlineNanos,
-                        in.readCount(Slots.COUNT - 1),
-                        CellCodec.readCache(in),
-                        in.readCount(Slots.COUNT - 1),
-                        in.readCount(Slots.COUNT - 1),
-                        CellCodec.readOptionalKey(in),
-                        atLeastOne(in.readCount(SyncRequest.MAX_HEADS)),
-                        in.readVarint(),
-                        type == MATCHING_HEADS ? in.readBytes(Glob.MAX_BYTES) : null,
-                        type == HEADS_OF_KIND ? KeyKind.of(atLeastOne(in.readCount(MAX_KIND))) : KeyKind.ENTRY);
-            case COUNT_KEYS ->
+            case HEADS, MATCHING_HEADS, HEADS_V5 -> readHeads(type, id, epoch, deadlineNanos, in);
+            case COUNT_KEYS, COUNT_KEYS_V5 ->
                 new SyncRequest.CountKeys(
                         id,
                         epoch,
                         deadlineNanos,
-                        in.readCount(Slots.COUNT - 1),
+                        readPartitions(in, type == COUNT_KEYS_V5),
                         CellCodec.readCache(in),
                         in.readCount(Slots.COUNT - 1),
                         in.readCount(Slots.COUNT - 1),
                         in.readLong());
             default -> throw new MalformedException("unknown sync request type: " + type);
         };
+    }
+
+    private static SyncRequest readHeads(int type, long id, long epoch, long deadlineNanos, WireReader in) {
+        List<Integer> partitions = readPartitions(in, type == HEADS_V5);
+        String cache = CellCodec.readCache(in);
+        int firstSlot = in.readCount(Slots.COUNT - 1);
+        int lastSlot = in.readCount(Slots.COUNT - 1);
+        Key after = CellCodec.readOptionalKey(in);
+        int limit = atLeastOne(in.readCount(SyncRequest.MAX_HEADS));
+        long sinceMillis = in.readVarint();
+        KeyKind kind = type == HEADS_V5 ? KeyKind.of(in.readCount(MAX_KIND)) : KeyKind.ENTRY;
+        boolean hasPattern = type == HEADS_V5 ? in.readBoolean() : type == MATCHING_HEADS;
+        if (hasPattern && kind != KeyKind.ENTRY) {
+            throw new MalformedException("only entries can be listed by pattern");
+        }
+        byte[] pattern = hasPattern ? in.readBytes(Glob.MAX_BYTES) : null;
+        return new SyncRequest.Heads(
+                id,
+                epoch,
+                deadlineNanos,
+                partitions,
+                cache,
+                firstSlot,
+                lastSlot,
+                after,
+                limit,
+                sinceMillis,
+                pattern,
+                kind);
     }
 
     static void write(WireWriter out, SyncReply reply) {
@@ -316,7 +342,8 @@ final class SyncCodec {
         } else if (reply instanceof SyncReply.Purged m) {
             writeNumbers(out, m.partitions(), SyncRequest.MAX_PARTITIONS);
         } else if (reply instanceof SyncReply.HeadsReply m) {
-            FieldCodec.writeOptionalVersion(out, m.cleared());
+            writeCoverage(out, m);
+            m.cleared().forEach(cleared -> FieldCodec.writeOptionalVersion(out, cleared.orElse(null)));
             out.writeCount(m.heads().size(), SyncRequest.MAX_HEADS);
             for (Head head : m.heads()) {
                 CellCodec.writeKey(out, head.key());
@@ -326,10 +353,13 @@ final class SyncCodec {
             }
             out.writeByte(m.more() ? 1 : 0);
         } else if (reply instanceof SyncReply.KeysCounted m) {
-            out.writeByte(m.live() == null ? 0 : 1);
-            if (m.live() != null) {
-                out.writeVarint(m.live().count());
-                out.writeLong(m.live().sum());
+            writeCoverage(out, m);
+            for (Optional<KeySetDigest> live : m.live()) {
+                out.writeByte(live.isPresent() ? 1 : 0);
+                live.ifPresent(keys -> {
+                    out.writeVarint(keys.count());
+                    out.writeLong(keys.sum());
+                });
             }
         } else if (reply instanceof SyncReply.Refused m) {
             FailureCodec.write(out, m.failure());
@@ -361,22 +391,86 @@ final class SyncCodec {
             case PUSH_ACK -> new SyncReply.PushAck(id, epoch);
             case PURGED ->
                 new SyncReply.Purged(id, epoch, readNumbers(in, SyncRequest.MAX_PARTITIONS, Slots.COUNT - 1));
-            case HEADS_REPLY -> {
-                Version cleared = FieldCodec.readOptionalVersion(in);
+            case HEADS_REPLY, HEADS_REPLY_V5 -> {
+                SyncReply.Shard shard = readShard(in, type == HEADS_REPLY_V5);
+                List<Optional<Version>> cleared =
+                        readCovered(in, type == HEADS_REPLY_V5, FieldCodec::readOptionalVersion);
                 int count = in.readCount(Math.min(SyncRequest.MAX_HEADS, in.remaining()));
                 List<Head> heads = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
                     heads.add(new Head(
                             CellCodec.readKey(in), CellCodec.readVersion(in), in.readLong(), in.readBoolean()));
                 }
-                yield new SyncReply.HeadsReply(id, epoch, cleared, List.copyOf(heads), in.readBoolean());
+                yield new SyncReply.HeadsReply(id, epoch, shard, cleared, List.copyOf(heads), in.readBoolean());
             }
-            case KEYS_COUNTED ->
+            case KEYS_COUNTED, KEYS_COUNTED_V5 ->
                 new SyncReply.KeysCounted(
-                        id, epoch, in.readBoolean() ? new KeySetDigest(in.readVarint(), in.readLong()) : null);
+                        id,
+                        epoch,
+                        readShard(in, type == KEYS_COUNTED_V5),
+                        readCovered(in, type == KEYS_COUNTED_V5, SyncCodec::readKeySet));
             case REFUSED -> new SyncReply.Refused(id, epoch, FailureCodec.read(in));
             default -> throw new MalformedException("unknown sync reply type: " + type);
         };
+    }
+
+    private static boolean isV5(Message message) {
+        return message.sinceVersion() == ClusterVersion.V5;
+    }
+
+    /** Writes each partition as the number of partitions that are omitted before it. */
+    private static void writePartitions(WireWriter out, SyncRequest.KeysRequest request) {
+        if (isV5(request)) {
+            out.writeCount(request.partitions().size(), Slots.COUNT);
+        }
+        int next = 0;
+        for (int partition : request.partitions()) {
+            out.writeCount(partition - next, Slots.COUNT - 1);
+            next = partition + 1;
+        }
+    }
+
+    private static List<Integer> readPartitions(WireReader in, boolean isV5) {
+        List<Integer> partitions = new ArrayList<>();
+        int next = 0;
+        for (int left = isV5 ? atLeastOne(in.readCount(Slots.COUNT)) : 1; left > 0; left--) {
+            next += in.readCount(Slots.COUNT - 1) + 1;
+            partitions.add(next - 1);
+        }
+        if (next > Slots.COUNT) {
+            throw new MalformedException("there is no partition " + (next - 1));
+        }
+        return partitions;
+    }
+
+    private static void writeCoverage(WireWriter out, SyncReply.KeysReply reply) {
+        if (isV5(reply)) {
+            out.writeCount(reply.shard().count(), Slots.COUNT);
+            out.writeCount(reply.shard().index(), reply.shard().count() - 1);
+            out.writeCount(reply.covered(), Slots.COUNT);
+        }
+    }
+
+    private static SyncReply.Shard readShard(WireReader in, boolean isV5) {
+        if (!isV5) {
+            return SyncReply.Shard.ONLY;
+        }
+        int count = atLeastOne(in.readCount(Slots.COUNT));
+        return new SyncReply.Shard(in.readCount(count - 1), count);
+    }
+
+    /** Reads an optional value for each partition that a reply covers. */
+    private static <T> List<Optional<T>> readCovered(
+            WireReader in, boolean isV5, Function<WireReader, @Nullable T> reader) {
+        List<Optional<T>> values = new ArrayList<>();
+        for (int left = isV5 ? atLeastOne(in.readCount(Slots.COUNT)) : 1; left > 0; left--) {
+            values.add(Optional.ofNullable(reader.apply(in)));
+        }
+        return values;
+    }
+
+    private static @Nullable KeySetDigest readKeySet(WireReader in) {
+        return in.readBoolean() ? new KeySetDigest(in.readVarint(), in.readLong()) : null;
     }
 
     private static void writeScope(WireWriter out, int partition, int minReplicas) {

@@ -72,6 +72,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -773,7 +774,7 @@ final class Messages {
                                 id,
                                 epoch,
                                 deadline,
-                                first,
+                                limit % 3 == 0 ? ascending(first, last) : List.of(first),
                                 "sessions",
                                 first,
                                 last,
@@ -788,20 +789,28 @@ final class Messages {
                                 longs(),
                                 longs(),
                                 deadlines(),
-                                slots,
+                                slots.array(Integer[].class)
+                                        .ofMinSize(1)
+                                        .ofMaxSize(3)
+                                        .map(Messages::ascending),
                                 Arbitraries.just("sessions"),
                                 slots,
                                 slots,
                                 millis())
                         .as(SyncRequest.CountKeys::new));
+        Arbitrary<SyncReply.Shard> shards = Arbitraries.of(SyncReply.Shard.ONLY, new SyncReply.Shard(2, 3));
         kinds.put(
                 SyncReply.KeysCounted.class,
                 Combinators.combine(
                                 longs(),
                                 longs(),
+                                shards,
                                 Combinators.combine(longs(), longs())
                                         .as(SyncReply.KeySetDigest::new)
-                                        .injectNull(0.3))
+                                        .optional(0.7)
+                                        .list()
+                                        .ofMinSize(1)
+                                        .ofMaxSize(3))
                         .as(SyncReply.KeysCounted::new));
         Arbitrary<Boolean> more = Arbitraries.of(true, false);
         kinds.put(
@@ -809,7 +818,8 @@ final class Messages {
                 Combinators.combine(
                                 longs(),
                                 longs(),
-                                versions().injectNull(0.5),
+                                shards,
+                                versions().optional(0.5).list().ofMinSize(1).ofMaxSize(3),
                                 Combinators.combine(keys(), versions(), longs(), more)
                                         .as(SyncReply.Head::new)
                                         .list()
@@ -1351,5 +1361,9 @@ final class Messages {
         return Combinators.combine(
                         versions().injectNull(0.3), evidence.list().ofMaxSize(3), acknowledged.injectNull(0.5))
                 .as(PeerReply.History::new);
+    }
+
+    private static List<Integer> ascending(Integer... numbers) {
+        return Stream.of(numbers).distinct().sorted().toList();
     }
 }

@@ -2,9 +2,11 @@ package io.murmur.model.ring;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -466,6 +468,18 @@ public final class Ring {
         return ownershipEpoch.get(partition);
     }
 
+    /**
+     * Returns the highest ownership epoch of several partitions. If two rings agree on it, they agree on each of the
+     * partitions, because any change in between would have raised it.
+     */
+    public long ownershipEpoch(List<Integer> somePartitions) {
+        long epochOfAll = 0;
+        for (int partition : somePartitions) {
+            epochOfAll = Math.max(epochOfAll, ownershipEpoch(partition));
+        }
+        return epochOfAll;
+    }
+
     List<Long> ownershipEpoch() {
         return ownershipEpoch;
     }
@@ -484,6 +498,28 @@ public final class Ring {
 
     public int firstSlot(int partition) {
         return partition * slotsPerPartition();
+    }
+
+    public int lastSlot(int partition) {
+        return firstSlot(partition + 1) - 1;
+    }
+
+    /** Returns all slots of the given partitions. */
+    public SlotSet slotsOf(Collection<Integer> somePartitions) {
+        BitSet slots = new BitSet(Slots.COUNT);
+        somePartitions.forEach(partition -> slots.set(firstSlot(partition), firstSlot(partition + 1)));
+        return SlotSet.of(slots);
+    }
+
+    /** Returns the first {@code limit} partitions that contain any of the slots, in ascending order. */
+    public List<Integer> partitionsOf(SlotSet slots, int limit) {
+        List<Integer> found = new ArrayList<>();
+        int slot = slots.first();
+        while (slot < Slots.COUNT && found.size() < limit) {
+            found.add(partitionOf(slot));
+            slot = slots.next(firstSlot(found.getLast() + 1));
+        }
+        return found;
     }
 
     /** Returns a partition's owners in preference order. */

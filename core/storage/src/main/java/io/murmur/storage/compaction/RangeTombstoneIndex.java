@@ -1,5 +1,6 @@
 package io.murmur.storage.compaction;
 
+import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.model.Cell;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Rebuilt in memory at startup from the commit log and SSTable metadata ({@link SsTableCaches}). Thread-safe,
  * provided that only one thread adds the range tombstones of a given slot.
  */
-public final class RangeTombstoneIndex {
+public final class RangeTombstoneIndex implements RangeTombstones {
 
     /** Copy-on-write map, replaced when a cache is cleared for the first time. */
     private volatile Map<String, AtomicReferenceArray<@Nullable Bound>> byCache = Map.of();
@@ -79,9 +80,19 @@ public final class RangeTombstoneIndex {
      * there is no range tombstone.
      */
     public ReadOutcome.Found of(Key key) {
-        AtomicReferenceArray<@Nullable Bound> bounds = byCache.get(key.cache());
-        Bound bound = bounds == null ? null : bounds.get(key.slot());
+        return of(key.cache(), key.slot());
+    }
+
+    private ReadOutcome.Found of(String cache, int slot) {
+        AtomicReferenceArray<@Nullable Bound> bounds = byCache.get(cache);
+        Bound bound = bounds == null ? null : bounds.get(slot);
         return bound == null ? ReadOutcome.Found.NOTHING : bound.found;
+    }
+
+    @Override
+    public @Nullable Version clearedUpTo(String cache, int slot) {
+        Cell bound = of(cache, slot).cell();
+        return bound == null ? null : bound.version();
     }
 
     /** Returns whether a range tombstone hides the cell. */

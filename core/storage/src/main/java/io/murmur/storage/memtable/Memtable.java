@@ -4,6 +4,7 @@ import com.google.common.collect.Iterators;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.TombstoneTimes;
@@ -107,16 +108,21 @@ public final class Memtable {
     }
 
     /**
-     * Merges a page with this memtable's entries of a slot range, and returns the first {@code limit} entries.
+     * Merges a page with this memtable's entries of some slots, and returns the first {@code limit} entries.
      *
-     * @param page entries of the same range, in key order
+     * @param page entries of the same slots, in key order
      * @param after the exclusive start key, or null to start at the first key
      */
-    List<KeyedCell> mergeWith(List<KeyedCell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
-        int first = after == null ? firstSlot : Math.max(firstSlot, after.slot());
+    List<KeyedCell> mergeWith(List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit) {
+        int first = after == null ? slots.first() : Math.max(slots.first(), after.slot());
         List<KeyedCell> merged = new ArrayList<>();
         int next = 0;
-        for (int slot = first; slot <= lastSlot && merged.size() < limit; slot++) {
+        for (int slot = index.nextUsed(first);
+                slot <= slots.last() && merged.size() < limit;
+                slot = index.nextUsed(slot + 1)) {
+            if (!slots.contains(slot)) {
+                continue;
+            }
             Iterator<Object> rest = index.inOrder(slot, after == null || after.slot() < slot ? null : after);
             while (rest.hasNext() && merged.size() < limit) {
                 Object record = rest.next();

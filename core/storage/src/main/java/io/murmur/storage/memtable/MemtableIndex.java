@@ -6,6 +6,7 @@ import io.murmur.model.Slots;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -37,6 +38,8 @@ final class MemtableIndex {
 
     private final @Nullable SortedRecords[] sorted = new SortedRecords[Slots.COUNT];
 
+    /** The slots that have records. */
+    private final BitSet used = new BitSet(Slots.COUNT);
     /** Accumulates prefetch results, so that the JIT compiler cannot eliminate the loads. Races are harmless. */
     long prefetchSink;
 
@@ -85,6 +88,7 @@ final class MemtableIndex {
         }
         int index = hashes[slot][0] + 1;
         if (index == hashes[slot].length) {
+            used.set(slot);
             int length = Math.max(INITIAL_CAPACITY, 2 * index);
             hashes[slot] = Arrays.copyOf(hashes[slot], length);
             unsorted[slot] = Arrays.copyOf(unsorted[slot], length);
@@ -142,6 +146,12 @@ final class MemtableIndex {
             sum += PackedCells.prefetch(record);
         }
         prefetchSink += sum;
+    }
+
+    /** Returns the first slot from {@code slot} on that has records, or {@link Slots#COUNT} if there is none. */
+    int nextUsed(int slot) {
+        int next = used.nextSetBit(slot);
+        return next < 0 ? Slots.COUNT : next;
     }
 
     /** Returns a slot's records in key order, starting after the given key of that slot if it is not null. */

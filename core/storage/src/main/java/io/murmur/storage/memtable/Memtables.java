@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -53,12 +54,11 @@ public final class Memtables {
         return merged;
     }
 
-    /** Merges a sorted page with the memtables' entries of its range, and returns the first {@code limit} entries. */
-    public List<KeyedCell> mergeWith(
-            List<KeyedCell> page, int firstSlot, int lastSlot, @Nullable Key after, int limit) {
-        List<KeyedCell> merged = active.mergeWith(page, firstSlot, lastSlot, after, limit);
+    /** Merges a sorted page with the memtables' entries of some slots, and returns the first {@code limit} entries. */
+    public List<KeyedCell> mergeWith(List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit) {
+        List<KeyedCell> merged = active.mergeWith(page, slots, after, limit);
         for (Memtable memtable : frozen) {
-            merged = memtable.mergeWith(merged, firstSlot, lastSlot, after, limit);
+            merged = memtable.mergeWith(merged, slots, after, limit);
         }
         return merged;
     }

@@ -203,6 +203,11 @@ public final class SlotMetadata {
         return wasAnyRejected && rejected.get(slot) != 0;
     }
 
+    /** Returns false if no slot has been damaged since the start. */
+    public boolean wasEverDamaged() {
+        return wasAnyRejected;
+    }
+
     private void reject(int slot) {
         wasAnyRejected = true;
         rejected.set(slot, 1);

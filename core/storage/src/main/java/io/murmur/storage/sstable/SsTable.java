@@ -7,11 +7,13 @@ import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Locale;
 import java.util.Map;
@@ -253,6 +255,13 @@ public final class SsTable {
                         () -> tail.keySet().iterator(),
                         key -> new LazyEntry(SsTableKey.keyOf(key), () -> loadCell(key)))
                 : lazyEntries(() -> tail.entrySet().iterator(), this::toEntry);
+    }
+
+    /** Iterates over a cache's entries in some slots, after an encoded key; see {@link CacheIterator}. */
+    Iterator<LazyEntry> iterateCache(String cache, SlotSet slots, byte[] after) {
+        boolean hasCache = stats.caches().summaries().stream()
+                .anyMatch(summary -> summary.cache().equals(cache));
+        return hasCache ? new CacheIterator(this, cache, slots, after) : Collections.emptyIterator();
     }
 
     /**

@@ -6,6 +6,7 @@ import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.Quarantine;
 import io.murmur.storage.runtime.StoreCounter;
@@ -187,23 +188,31 @@ public final class SsTableSet {
      * Returns the first entries of a slot range, each with its newest cell, starting after the given key if it is not
      * null. Stops early at {@value #PAGE_BYTES} bytes. Performs blocking I/O.
      *
-     * @param slotFilter selects the slots to include
+     * @param cache the only cache of interest, or null; see {@link SsTable#iterateCache}
+     * @param slotFilter selects the slots to include if {@code cache} is null
      */
-    public TableScanPage scan(int firstSlot, int lastSlot, IntPredicate slotFilter, @Nullable Key after, int limit)
+    public TableScanPage scan(
+            @Nullable String cache, SlotSet slots, IntPredicate slotFilter, @Nullable Key after, int limit)
             throws IOException {
-        byte[] from = after == null || after.slot() < firstSlot ? SsTableKey.startOf(firstSlot) : SsTableKey.of(after);
+        byte[] from = after == null || after.slot() < slots.first()
+                ? SsTableKey.startOf(slots.first())
+                : SsTableKey.of(after);
         List<SsTable> acquired = new ArrayList<>();
         try {
             while (!acquireAll(tables, acquired)) {
                 release(acquired);
             }
-            MergingIterator merged = new MergingIterator(acquired, from, false);
+            MergingIterator merged = cache == null
+                    ? new MergingIterator(acquired, from, false)
+                    : new MergingIterator(acquired.stream()
+                            .map(table -> table.iterateCache(cache, slots, from))
+                            .toList());
             List<KeyedCell> found = new ArrayList<>();
             long bytes = 0;
             for (Key key = merged.nextKey();
-                    key != null && key.slot() <= lastSlot && found.size() < limit;
+                    key != null && key.slot() <= slots.last() && found.size() < limit;
                     key = merged.nextKey()) {
-                if (!slotFilter.test(key.slot())) {
+                if (cache == null && !slotFilter.test(key.slot())) {
                     merged.skip();
                 } else if (bytes >= PAGE_BYTES) {
                     return new TableScanPage(found, true);

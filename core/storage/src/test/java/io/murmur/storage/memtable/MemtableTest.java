@@ -7,6 +7,7 @@ import com.google.common.collect.Iterables;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
@@ -63,7 +64,7 @@ class MemtableTest {
                 .map(entry -> Map.entry(entry.key(), entry.cell()))
                 .containsExactlyElementsOf(expected.entrySet());
         for (Key after : expected.keySet()) {
-            assertThat(table.mergeWith(List.of(), after.slot(), after.slot(), after, 3))
+            assertThat(table.mergeWith(List.of(), SlotSet.range(after.slot(), after.slot()), after, 3))
                     .map(entry -> Map.entry(entry.key(), entry.cell()))
                     .containsExactlyElementsOf(
                             Iterables.limit(expected.tailMap(after, false).entrySet(), 3));

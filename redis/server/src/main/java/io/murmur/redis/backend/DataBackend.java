@@ -6,13 +6,13 @@ import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -51,8 +51,8 @@ public interface DataBackend {
     /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
     void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
 
-    /** Counts keys, and runs one callback on {@code callerLoop}. An empty count means that the keys must be listed. */
-    void countKeys(CountQuery query, Executor callerLoop, Consumer<OptionalLong> onCount, Consumer<Failure> onFailure);
+    /** Counts keys, and runs one callback on {@code callerLoop}. */
+    void countKeys(CountQuery query, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure);
 
     /** Counts the replicas of a key that hold this version or a later one. */
     CompletableFuture<Integer> countReplicasWithVersion(Key key, int replicas, Version version);
@@ -68,16 +68,14 @@ public interface DataBackend {
     /**
      * A request for a page of keys.
      *
-     * @param lastSlot must be in the same partition as {@code firstSlot}
      * @param after the key to continue after, or null to start at the beginning
-     * @param limit the approximate page size; deleted keys may count towards it, and the backend may lower it
+     * @param limit the maximum page size; deleted keys may count towards it, and the backend may lower it
      * @param level the consistency level, or null for the cache's read level
      * @param pattern the glob pattern that keys must match, or null for all keys
      */
     record KeyQuery(
             String cache,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             @Nullable Consistency level,
@@ -85,19 +83,18 @@ public interface DataBackend {
             byte @Nullable [] pattern,
             KeyKind kind) {}
 
-    /** A request for the number of keys in a slot range. See {@link KeyQuery} for the components. */
-    record CountQuery(
-            String cache,
-            int firstSlot,
-            int lastSlot,
-            @Nullable Consistency level,
-            long deadlineNanos) {}
+    /** A request for the number of keys in some slots. See {@link KeyQuery} for the components. */
+    record CountQuery(String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {}
 
     /**
      * A page of keys.
      *
      * @param keys may be empty even though more pages follow
-     * @param last the key to continue after, or null if this is the last page
+     * @param rest the slots that remain to be listed; empty if this is the last page
+     * @param last the key to continue after, or null to start at the first of these slots
      */
-    record KeyPage(List<Key> keys, @Nullable Key last) {}
+    record KeyPage(List<Key> keys, SlotSet rest, @Nullable Key last) {}
+
+    /** The number of keys in the requested slots except {@code uncounted}, for which only a listing can tell. */
+    record PartialCount(long keys, SlotSet uncounted) {}
 }

@@ -5,9 +5,11 @@ import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
+import io.murmur.redis.backend.DataBackend.KeyPage;
+import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -129,25 +131,19 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
-    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
-        run(call, keyspace -> keyspace.count(call, firstSlot, lastSlot, callback));
+    public void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback) {
+        run(call, keyspace -> keyspace.count(call, slots, callback));
     }
 
     @Override
     public void list(
             CommandCall call,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<KeyspacePage> callback) {
-        run(call, keyspace -> keyspace.list(call, firstSlot, lastSlot, after, limit, pattern, callback));
-    }
-
-    @Override
-    public int lastSlotOfPartition(int slot) {
-        return cluster.lastSlotOfPartition(slot);
+            Consumer<KeyPage> callback) {
+        run(call, keyspace -> keyspace.list(call, slots, after, limit, pattern, callback));
     }
 
     @Override

@@ -14,13 +14,15 @@ import io.murmur.model.KeyEvent;
 import io.murmur.model.KeyKind;
 import io.murmur.model.Limits;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.backend.DataBackend;
+import io.murmur.redis.backend.DataBackend.KeyPage;
+import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
@@ -40,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -611,17 +612,10 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
-    public int lastSlotOfPartition(int slot) {
-        Ring now = data.ring();
-        return now.firstSlot(now.partitionOf(slot)) + now.slotsPerPartition() - 1;
-    }
-
-    @Override
-    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
+    public void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback) {
         DataBackend.CountQuery query = new DataBackend.CountQuery(
                 call.cache().name(),
-                firstSlot,
-                lastSlot,
+                slots,
                 call.levels().read(),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS));
         data.countKeys(
@@ -634,16 +628,14 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public void list(
             CommandCall call,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<KeyspacePage> callback) {
+            Consumer<KeyPage> callback) {
         DataBackend.KeyQuery query = new DataBackend.KeyQuery(
                 call.cache().name(),
-                firstSlot,
-                lastSlot,
+                slots,
                 after,
                 limit,
                 call.levels().read(),
@@ -653,7 +645,7 @@ public final class ClusterKeyspace implements Keyspace {
         data.listKeys(
                 query,
                 call.session().loop(),
-                page -> call.runStep(() -> callback.accept(new KeyspacePage(page.keys(), page.last()))),
+                page -> call.runStep(() -> callback.accept(page)),
                 failure -> call.runStep(() -> fail(call, failure)));
     }
 

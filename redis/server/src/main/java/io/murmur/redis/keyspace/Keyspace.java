@@ -9,13 +9,15 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.redis.backend.DataBackend.KeyPage;
+import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -173,40 +175,20 @@ public interface Keyspace {
     /**
      * Lists one page of existing keys, in key order, with the consistency of a read.
      *
-     * @param firstSlot the first slot to scan
-     * @param lastSlot the last slot to scan, in the same {@linkplain #lastSlotOfPartition partition}
      * @param after the key in the first slot to resume after, or null to start at the beginning
      * @param limit the approximate page size, at least 1; deleted and expired keys may count towards it
      * @param pattern the glob pattern that keys must match, or null for all keys
      */
     void list(
             CommandCall call,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<KeyspacePage> callback);
+            Consumer<KeyPage> callback);
 
-    /**
-     * Counts the keys that {@link #list} would return for a slot range within one partition.
-     *
-     * @param callback receives the count, or an empty result if only a listing can determine it
-     */
-    void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback);
-
-    /**
-     * A page of keys.
-     *
-     * @param keys the existing keys; may be empty even though more pages follow
-     * @param last the key to resume after, or null if this is the last page
-     */
-    record KeyspacePage(List<Key> keys, @Nullable Key last) {}
-
-    /**
-     * Returns the last slot of the partition that contains {@code slot}. One listing request cannot span partitions.
-     */
-    int lastSlotOfPartition(int slot);
+    /** Counts the keys that {@link #list} would return, as far as that is possible without listing them. */
+    void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback);
 
     /** Returns a cell without its inline pages, so that a comparison does not mistake a flush for a change. */
     static Cell withoutInlinePages(Cell cell) {

@@ -10,9 +10,12 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.redis.backend.DataBackend.KeyPage;
+import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.resp.CommandException;
@@ -24,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -443,20 +445,19 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
-        listings().count(call, firstSlot, lastSlot, callback);
+    public void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback) {
+        listings().count(call, slots, callback);
     }
 
     @Override
     public void list(
             CommandCall call,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<KeyspacePage> callback) {
-        listings().list(call, firstSlot, lastSlot, after, limit, pattern, callback);
+            Consumer<KeyPage> callback) {
+        listings().list(call, slots, after, limit, pattern, callback);
     }
 
     @Override
@@ -472,11 +473,6 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
             listings = new StagedListings(run, environment);
         }
         return listings;
-    }
-
-    @Override
-    public int lastSlotOfPartition(int slot) {
-        return environment.cluster().lastSlotOfPartition(slot);
     }
 
     @Override

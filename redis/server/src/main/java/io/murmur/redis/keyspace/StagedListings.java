@@ -4,13 +4,15 @@ import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
-import io.murmur.redis.keyspace.Keyspace.KeyspacePage;
+import io.murmur.model.SlotSet;
+import io.murmur.redis.backend.DataBackend.KeyPage;
+import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.session.CommandCall;
 import java.util.ArrayDeque;
+import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -45,36 +47,37 @@ final class StagedListings {
         writtenBySlot.computeIfAbsent(key.slot(), slot -> new TreeSet<>()).add(key);
     }
 
-    /** Implements {@link Keyspace#count(CommandCall, int, int, Consumer)}. */
-    void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
-        Supplier<OptionalLong> count =
-                writtenKeys(call, firstSlot, lastSlot, null).findAny().isPresent()
-                        ? OptionalLong::empty
-                        : environment.startRead(
-                                call,
-                                (part, onCount) -> environment.cluster().count(part, firstSlot, lastSlot, onCount));
-        pending.add(() -> callback.accept(count.get()));
+    /** Implements {@link Keyspace#count(CommandCall, SlotSet, Consumer)}. Slots with written keys must be listed. */
+    void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback) {
+        BitSet writtenSlots = new BitSet();
+        writtenKeys(call, slots, null).forEach(key -> writtenSlots.set(key.slot()));
+        SlotSet written = SlotSet.of(writtenSlots);
+        Supplier<PartialCount> count = environment.startRead(
+                call, (part, onCount) -> environment.cluster().count(part, slots.minus(written), onCount));
+        pending.add(() -> {
+            PartialCount stored = count.get();
+            callback.accept(new PartialCount(stored.keys(), stored.uncounted().plus(written)));
+        });
     }
 
     /** Implements {@link Keyspace#list}. */
     void list(
             CommandCall call,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<KeyspacePage> callback) {
-        Supplier<KeyspacePage> page = environment.startRead(
+            Consumer<KeyPage> callback) {
+        Supplier<KeyPage> page = environment.startRead(
                 call,
-                (part, onPage) -> environment.cluster().list(part, firstSlot, lastSlot, after, limit, pattern, onPage));
+                (part, onPage) -> environment.cluster().list(part, slots, after, limit, pattern, onPage));
         pending.add(() -> {
-            KeyspacePage stored = page.get();
+            KeyPage stored = page.get();
             Key last = stored.last();
             Glob glob = pattern == null ? null : new Glob(pattern);
             NavigableSet<Key> keys = new TreeSet<>(stored.keys());
-            writtenKeys(call, firstSlot, lastSlot, after)
-                    .takeWhile(key -> last == null || key.compareTo(last) <= 0)
+            writtenKeys(call, slots, after)
+                    .takeWhile(key -> last == null ? key.slot() < stored.rest().first() : key.compareTo(last) <= 0)
                     .filter(key -> glob == null || glob.matches(key.bytes()))
                     .forEach(key -> {
                         if (Cell.visible(run.written(key), run.wallMillis()) == null) {
@@ -83,13 +86,14 @@ final class StagedListings {
                             keys.add(key);
                         }
                     });
-            callback.accept(new KeyspacePage(List.copyOf(keys), last));
+            callback.accept(new KeyPage(List.copyOf(keys), stored.rest(), last));
         });
     }
 
-    /** Returns the keys of the command's cache that the run has written in a range, in key order. */
-    private Stream<Key> writtenKeys(CommandCall call, int firstSlot, int lastSlot, @Nullable Key after) {
-        return writtenBySlot.subMap(firstSlot, true, lastSlot, true).values().stream()
+    /** Returns the keys of the command's cache that the run has written in some slots, in key order. */
+    private Stream<Key> writtenKeys(CommandCall call, SlotSet slots, @Nullable Key after) {
+        return writtenBySlot.tailMap(slots.first(), true).values().stream()
+                .filter(keys -> slots.contains(keys.first().slot()))
                 .flatMap(keys -> (after == null ? keys : keys.tailSet(after, false)).stream())
                 .filter(key -> key.isEntryOf(call.cache().name()) && run.written(key) != null);
     }

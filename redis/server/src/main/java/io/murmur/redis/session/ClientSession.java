@@ -3,6 +3,7 @@ package io.murmur.redis.session;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.CommandRequest;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -176,10 +176,10 @@ public final class ClientSession {
         this.connection = connection;
     }
 
-    /** Returns a test of whether the client sees a slot's keys at present; see {@link Connection#masterSlots}. */
-    public IntPredicate visibleSlots() {
+    /** Returns the slots whose keys the client sees at present; see {@link Connection#masterSlots}. */
+    public SlotSet visibleSlots() {
         BitSet slots = connection.masterSlots();
-        return slots == null ? slot -> true : slots::get;
+        return slots == null ? SlotSet.ALL : SlotSet.of(slots);
     }
 
     public long id() {

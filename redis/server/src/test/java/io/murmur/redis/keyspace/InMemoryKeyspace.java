@@ -12,10 +12,13 @@ import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
+import io.murmur.redis.backend.DataBackend.KeyPage;
+import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +28,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -357,38 +359,33 @@ public final class InMemoryKeyspace implements Keyspace {
     }
 
     @Override
-    public void count(CommandCall call, int firstSlot, int lastSlot, Consumer<OptionalLong> callback) {
+    public void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback) {
         // Half of the slots must be listed, so that tests cover both results.
-        if (firstSlot < Slots.COUNT / 2) {
-            callback.accept(OptionalLong.empty());
-        } else {
-            list(
-                    call,
-                    firstSlot,
-                    lastSlot,
-                    null,
-                    Integer.MAX_VALUE,
-                    null,
-                    page -> callback.accept(OptionalLong.of(page.keys().size())));
-        }
+        SlotSet counted = slots.from(Slots.COUNT / 2);
+        list(
+                call,
+                counted,
+                null,
+                Integer.MAX_VALUE,
+                null,
+                page -> callback.accept(new PartialCount(page.keys().size(), slots.minus(counted))));
     }
 
     @Override
     public void list(
             CommandCall call,
-            int firstSlot,
-            int lastSlot,
+            SlotSet slots,
             @Nullable Key after,
             int limit,
             byte @Nullable [] pattern,
-            Consumer<KeyspacePage> callback) {
+            Consumer<KeyPage> callback) {
         if (listError != null) {
             call.fail(listError);
             return;
         }
         List<Key> page = cells.keySet().stream()
                 .map(name -> listedKey(call.session().cache().name(), name))
-                .filter(key -> firstSlot <= key.slot() && key.slot() <= lastSlot)
+                .filter(key -> slots.contains(key.slot()))
                 .filter(key -> after == null || key.compareTo(after) > 0)
                 .filter(key -> pattern == null || new Glob(pattern).matches(key.bytes()))
                 .sorted()
@@ -397,12 +394,8 @@ public final class InMemoryKeyspace implements Keyspace {
         pages.add(page.size());
         List<Key> live =
                 page.stream().filter(key -> liveCell(key.bytes()) != null).toList();
-        callback.accept(new KeyspacePage(live, page.size() == limit ? page.get(limit - 1) : null));
-    }
-
-    @Override
-    public int lastSlotOfPartition(int slot) {
-        return slot | 0xFF;
+        Key last = page.size() == limit ? page.getLast() : null;
+        callback.accept(new KeyPage(live, last == null ? SlotSet.NONE : slots.from(last.slot()), last));
     }
 
     private <R> R changed(byte[] key, UpdateFunction<R> change) {

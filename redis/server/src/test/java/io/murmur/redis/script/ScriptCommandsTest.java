@@ -327,8 +327,12 @@ final class ScriptCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'DBSIZE'", "'KEYS', '*'", "'SCAN', 0", "'RANDOMKEY'"})
-    void listsPartitionsConcurrently(String command) {
+    @ValueSource(strings = {"'DBSIZE'", "'KEYS', '*'"})
+    void listsSlotRangesOfLargeCacheConcurrently(String command) {
+        for (int i = 0; i < 1000; i++) {
+            commands.execute("SET key" + i + " v");
+        }
+
         assertThat(eval("redis.call(" + command + ") return 1", "0")).isEqualTo("1");
         assertThat(commands.keyspace.maxConcurrentReads()).isGreaterThan(1);
     }

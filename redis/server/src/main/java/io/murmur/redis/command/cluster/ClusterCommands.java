@@ -380,7 +380,7 @@ public final class ClusterCommands implements CommandGroup {
     // ---- local keys
 
     private CompletableFuture<Boolean> visitKeys(CommandCall call, int slot, Predicate<byte[]> visitor) {
-        return call.session().visibleSlots().test(slot)
+        return call.session().visibleSlots().contains(slot)
                 ? localKeys.ofSlot(call.session().cache().name(), slot, visitor)
                 : CompletableFuture.completedFuture(true);
     }

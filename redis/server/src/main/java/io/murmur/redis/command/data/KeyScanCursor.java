@@ -98,9 +98,9 @@ record KeyScanCursor(int slot, long hash) {
         return new KeyScanCursor(key.slot(), hash(key));
     }
 
-    /** Returns the cursor at the start of a slot, or the zero cursor if the slot is past the last one. */
+    /** Returns the cursor at the start of a slot. */
     static KeyScanCursor at(int slot) {
-        return slot < Slots.COUNT ? new KeyScanCursor(slot, 0) : ZERO;
+        return new KeyScanCursor(slot, 0);
     }
 
     boolean resumesAfter(Key key) {

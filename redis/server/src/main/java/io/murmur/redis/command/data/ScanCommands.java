@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
+import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
@@ -23,7 +25,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -46,16 +47,8 @@ public final class ScanCommands implements CommandGroup {
     private static final int MAX_COUNT_WITH_TYPE = 1000;
 
     private static final int MAX_KEY_BYTES = 1 << 20;
-    /** SCAN replies after examining this many slot ranges, even if it found no keys. */
-    private static final int MAX_RANGES = 256;
-
-    /**
-     * After this many sequential round trips, SCAN replies at the end of a partition, where any node can resume it.
-     * Concurrent requests reach {@link #MAX_RANGES} in the same number of round trips.
-     */
-    private static final int MAX_ROUND_TRIPS = 20;
-
-    private static final int MAX_CONCURRENCY = 16;
+    /** After this many pages, SCAN replies at the start of a slot, where any node can resume it. */
+    private static final int MAX_PAGES = 8;
     /** The minimum number of keys to request, so that small slots are returned whole. */
     private static final int MIN_PAGE_SIZE = 64;
 
@@ -118,11 +111,11 @@ public final class ScanCommands implements CommandGroup {
 
     /** Handles Valkey's CLUSTERSCAN. It covers all slots from any node, also for cluster clients. */
     private void scanCluster(CommandCall call) {
-        scan(call, KeyScanCursor.parseTagged(call.request().argument(1)), slot -> true, KeyScanCursor::tagged);
+        scan(call, KeyScanCursor.parseTagged(call.request().argument(1)), SlotSet.ALL, KeyScanCursor::tagged);
     }
 
     private void scan(
-            CommandCall call, KeyScanCursor from, IntPredicate slots, Function<KeyScanCursor, String> formatter) {
+            CommandCall call, KeyScanCursor from, SlotSet slots, Function<KeyScanCursor, String> formatter) {
         CommandRequest request = call.request();
         KeyScanCursor cursor = from;
         Scan scan = new Scan(call, slots, formatter);
@@ -131,7 +124,7 @@ public final class ScanCommands implements CommandGroup {
                 throw CommandException.syntax();
             } else if (request.is(index, "SLOT") && request.name().equals("clusterscan")) {
                 cursor = inSlot(request.integer(index + 1), cursor);
-                scan.lastSlot = cursor.slot();
+                scan.slots = SlotSet.range(cursor.slot(), cursor.slot());
             } else if (request.is(index, "COUNT")) {
                 long count = request.integer(index + 1);
                 if (count < 1) {
@@ -151,7 +144,7 @@ public final class ScanCommands implements CommandGroup {
         }
         Key resumeKey = cursorCache.find(cursor, call.cache().name());
         if (cursor.hash() == 0 || resumeKey != null) {
-            scan.listFrom(cursor.slot(), resumeKey);
+            scan.start(cursor.slot(), resumeKey);
         } else {
             find(call, cursor, null, scan);
         }
@@ -171,15 +164,15 @@ public final class ScanCommands implements CommandGroup {
      */
     private void find(CommandCall call, KeyScanCursor cursor, @Nullable Key after, Scan scan) {
         int slot = cursor.slot();
-        keyspace.list(call, slot, slot, after, MAX_COUNT, null, page -> {
+        keyspace.list(call, SlotSet.range(slot, slot), after, MAX_COUNT, null, page -> {
             for (Key key : page.keys()) {
                 if (cursor.resumesAfter(key)) {
-                    scan.listFrom(slot, key);
+                    scan.start(slot, key);
                     return;
                 }
             }
             if (page.last() == null) {
-                scan.listFrom(slot, null);
+                scan.start(slot, null);
             } else {
                 find(call, cursor, page.last(), scan);
             }
@@ -188,130 +181,62 @@ public final class ScanCommands implements CommandGroup {
 
     /** The state of one SCAN command. */
     private final class Scan {
-        private final List<byte[]> found = new ArrayList<>();
+        private final List<Key> found = new ArrayList<>();
         private int count = DEFAULT_COUNT;
         private @Nullable String type;
         private byte @Nullable [] pattern;
         private long bytes;
-        private int ranges;
-        private int roundTrips;
-        private int lastSlot = Slots.COUNT - 1;
+        private int pages;
+        private int firstSlot;
+        private SlotSet slots;
         private final FullKeyScan.FirstReply reply;
-        private final IntPredicate slots;
         private final Function<KeyScanCursor, String> formatter;
 
         /**
          * Creates a scan.
          *
-         * @param slots selects the slots to list, in whole partitions
          * @param formatter formats the cursor for the reply
          */
-        Scan(CommandCall call, IntPredicate slots, Function<KeyScanCursor, String> formatter) {
+        Scan(CommandCall call, SlotSet slots, Function<KeyScanCursor, String> formatter) {
             this.reply = new FullKeyScan.FirstReply(call);
             this.slots = slots;
             this.formatter = formatter;
         }
 
-        /** The result of listing one slot range. */
-        private static final class RangeResult {
-            final int lastSlot;
-            Keyspace.@Nullable KeyspacePage listed;
-
-            RangeResult(int lastSlot) {
-                this.lastSlot = lastSlot;
-            }
+        void start(int slot, @Nullable Key after) {
+            firstSlot = slot;
+            list(slots.from(slot), after);
         }
 
-        void listFrom(int slot, @Nullable Key after) {
-            listFrom(slot, after, 1);
+        private void list(SlotSet rest, @Nullable Key after) {
+            int limit = Math.max(count - found.size(), MIN_PAGE_SIZE);
+            keyspace.list(reply.subRequest(), rest, after, limit, pattern, this::onPage);
         }
 
         /**
-         * Lists several slot ranges concurrently and processes the results in slot order. If they do not fill the
-         * reply, continues with twice the concurrency, up to a limit.
+         * Continues the scan or replies. The cursor refers to a live key or to the start of a later slot, so that
+         * another node can resume it and make progress.
          */
-        private void listFrom(int slot, @Nullable Key after, int concurrency) {
-            List<RangeResult> batch = new ArrayList<>();
-            for (int first = slot; first <= lastSlot && batch.size() < Math.min(concurrency, MAX_RANGES - ranges); ) {
-                RangeResult range = new RangeResult(Math.min(lastSlot, keyspace.lastSlotOfPartition(first)));
-                batch.add(range);
-                first = range.lastSlot + 1;
+        private void onPage(KeyPage page) {
+            pages++;
+            for (Key key : page.keys()) {
+                bytes += key.bytes().length;
+                found.add(key);
             }
-            roundTrips++;
-            int[] pending = {batch.size()};
-            int first = slot;
-            Key resumeAfter = after;
-            for (RangeResult range : batch) {
-                Consumer<Keyspace.KeyspacePage> onListed = listed -> {
-                    range.listed = listed;
-                    if (--pending[0] == 0 && !reply.isSent()) {
-                        collect(batch);
-                    }
-                };
-                if (slots.test(first)) {
-                    int limit = Math.max(count, MIN_PAGE_SIZE);
-                    keyspace.list(reply.subRequest(), first, range.lastSlot, resumeAfter, limit, pattern, onListed);
-                } else {
-                    onListed.accept(new Keyspace.KeyspacePage(List.of(), null));
-                }
-                first = range.lastSlot + 1;
-                resumeAfter = null;
-            }
-        }
-
-        private void collect(List<RangeResult> batch) {
-            for (RangeResult range : batch) {
-                ranges++;
-                Keyspace.KeyspacePage listed = range.listed;
-                if (listed == null) {
-                    throw new IllegalStateException("a slot range has no result yet");
-                }
-                for (Key key : listed.keys()) {
-                    collect(key);
-                }
-                Key last = listed.last();
-                if (last != null) {
-                    continueOrReply(listed.keys(), last);
-                    return;
-                }
-                if (isPageFull()) {
-                    reply(resumeAfter(range.lastSlot));
-                    return;
-                }
-            }
-            int seen = batch.get(batch.size() - 1).lastSlot;
-            if (seen == lastSlot || roundTrips >= MAX_ROUND_TRIPS) {
-                reply(resumeAfter(seen));
-            } else {
-                listFrom(seen + 1, null, Math.min(MAX_CONCURRENCY, batch.size() * 2));
-            }
-        }
-
-        private KeyScanCursor resumeAfter(int slot) {
-            return slot == lastSlot ? KeyScanCursor.ZERO : KeyScanCursor.at(slot + 1);
-        }
-
-        /**
-         * Continues the scan or replies. The cursor refers to a live key if possible, so that another node can find it.
-         */
-        private void continueOrReply(List<Key> keys, Key last) {
-            if (isPageFull()) {
-                Key key = keys.isEmpty() ? last : keys.get(keys.size() - 1);
-                KeyScanCursor cursor = KeyScanCursor.after(key);
-                cursorCache.put(cursor, key);
+            int slot = page.rest().first();
+            if (page.rest().isEmpty()) {
+                reply(KeyScanCursor.ZERO);
+            } else if (found.size() < count && bytes < MAX_KEY_BYTES && pages < MAX_PAGES) {
+                list(page.rest(), page.last());
+            } else if (!found.isEmpty() && found.getLast().slot() == slot) {
+                KeyScanCursor cursor = KeyScanCursor.after(found.getLast());
+                cursorCache.put(cursor, found.getLast());
                 reply(cursor);
+            } else if (slot > firstSlot) {
+                reply(KeyScanCursor.at(slot));
             } else {
-                listFrom(last.slot(), last, 1);
+                list(page.rest(), page.last());
             }
-        }
-
-        private void collect(Key key) {
-            bytes += key.bytes().length;
-            found.add(key.bytes());
-        }
-
-        private boolean isPageFull() {
-            return found.size() >= count || bytes >= MAX_KEY_BYTES || ranges >= MAX_RANGES;
         }
 
         private void reply(KeyScanCursor cursor) {
@@ -328,8 +253,8 @@ public final class ScanCommands implements CommandGroup {
          * @param from the index of the first unread key
          * @param typed the matching keys found so far
          */
-        private void filterByType(KeyScanCursor cursor, String wanted, int from, List<byte[]> typed) {
-            List<byte[]> nextKeys = found.subList(from, Math.min(from + READ_BATCH_SIZE, found.size()));
+        private void filterByType(KeyScanCursor cursor, String wanted, int from, List<Key> typed) {
+            List<Key> nextKeys = found.subList(from, Math.min(from + READ_BATCH_SIZE, found.size()));
             if (nextKeys.isEmpty()) {
                 reply(cursor, typed);
                 return;
@@ -338,7 +263,7 @@ public final class ScanCommands implements CommandGroup {
             int[] pending = {nextKeys.size()};
             for (int i = 0; i < nextKeys.size(); i++) {
                 int index = i;
-                keyspace.get(reply.subRequest(), nextKeys.get(index), value -> {
+                keyspace.get(reply.subRequest(), nextKeys.get(index).bytes(), value -> {
                     isOfType[index] = ValueType.name(value).equalsIgnoreCase(wanted);
                     if (--pending[0] > 0 || reply.isSent()) {
                         return;
@@ -353,10 +278,10 @@ public final class ScanCommands implements CommandGroup {
             }
         }
 
-        private void reply(KeyScanCursor cursor, List<byte[]> keys) {
+        private void reply(KeyScanCursor cursor, List<Key> keys) {
             reply.send(Reply.array(
                     new Reply.Bulk(formatter.apply(cursor).getBytes(ISO_8859_1)),
-                    Reply.arrayOf(keys, Reply.Bulk::new)));
+                    Reply.arrayOf(keys, key -> new Reply.Bulk(key.bytes()))));
         }
     }
 
@@ -377,13 +302,18 @@ public final class ScanCommands implements CommandGroup {
                         + " bytes of keys; use SCAN or a more specific pattern"));
             }
         };
-        new FullKeyScan(keyspace, call.session().visibleSlots(), reply)
-                .list(pattern, onPage, () -> reply.send(new Reply.Array(found)));
+        FullKeyScan.list(
+                keyspace,
+                reply,
+                call.session().visibleSlots(),
+                pattern,
+                onPage,
+                () -> reply.send(new Reply.Array(found)));
     }
 
     private void count(CommandCall call) {
         FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
-        new FullKeyScan(keyspace, call.session().visibleSlots(), reply).count(count -> reply.send(Reply.number(count)));
+        FullKeyScan.count(keyspace, reply, call.session().visibleSlots(), count -> reply.send(Reply.number(count)));
     }
 
     private void flush(CommandCall call, List<CacheSettings> caches) {
@@ -408,53 +338,40 @@ public final class ScanCommands implements CommandGroup {
      * Scans from a random slot, wrapping around, and picks one of the first keys found. Favours keys after empty slots.
      */
     private void randomKey(CommandCall call) {
-        randomKey(call, call.random(random).nextInt(Slots.COUNT), 0, 1);
+        int slot = call.random(random).nextInt(Slots.COUNT);
+        randomKey(
+                call,
+                SlotSet.ALL.from(slot),
+                null,
+                () -> randomKey(call, SlotSet.range(0, slot - 1), null, () -> call.reply(Reply.NIL)));
     }
 
-    private void randomKey(CommandCall call, int slot, int slotsScanned, int concurrency) {
-        if (slotsScanned > Slots.COUNT) {
-            call.reply(Reply.NIL);
+    /** Replies with one of the first keys in some slots, or runs {@code ifNone}. */
+    private void randomKey(CommandCall call, SlotSet slots, @Nullable Key after, Runnable ifNone) {
+        keyspace.list(call, slots, after, MIN_PAGE_SIZE, null, page -> {
+            if (!page.keys().isEmpty()) {
+                replyWithRandomKey(call, page);
+            } else if (page.rest().isEmpty()) {
+                ifNone.run();
+            } else {
+                randomKey(call, page.rest(), page.last(), ifNone);
+            }
+        });
+    }
+
+    /** Picks a key of a page, or of the rest of the slot in which the page ends. */
+    private void replyWithRandomKey(CommandCall call, KeyPage page) {
+        List<Key> keys = new ArrayList<>(page.keys());
+        Runnable pick = () -> call.reply(
+                new Reply.Bulk(keys.get(call.random(random).nextInt(keys.size())).bytes()));
+        Key last = page.last();
+        if (last == null) {
+            pick.run();
             return;
         }
-        List<Key> found = new ArrayList<>();
-        int[] pending = {concurrency};
-        FullKeyScan.FirstReply reply = new FullKeyScan.FirstReply(call);
-        List<int[]> ranges = new ArrayList<>();
-        int first = slot;
-        int slotCount = 0;
-        for (int i = 0; i < concurrency; i++) {
-            int last = keyspace.lastSlotOfPartition(first);
-            ranges.add(new int[] {first, last});
-            slotCount += last - first + 1;
-            first = (last + 1) % Slots.COUNT;
-        }
-        int next = first;
-        int soFar = slotsScanned + slotCount;
-        for (int[] range : ranges) {
-            nextKeys(reply.subRequest(), range[0], range[1], null, keys -> {
-                found.addAll(keys);
-                if (--pending[0] > 0 || reply.isSent()) {
-                    return;
-                }
-                if (found.isEmpty()) {
-                    randomKey(call, next, soFar, Math.min(MAX_CONCURRENCY, concurrency * 2));
-                } else {
-                    call.reply(new Reply.Bulk(
-                            found.get(call.random(random).nextInt(found.size())).bytes()));
-                }
-            });
-        }
-    }
-
-    /** Lists pages until one contains keys or the slot range is exhausted. */
-    private void nextKeys(CommandCall call, int first, int last, @Nullable Key after, Consumer<List<Key>> callback) {
-        keyspace.list(call, first, last, after, MAX_COUNT, null, listed -> {
-            Key resumeAfter = listed.last();
-            if (listed.keys().isEmpty() && resumeAfter != null) {
-                nextKeys(call, resumeAfter.slot(), last, resumeAfter, callback);
-            } else {
-                callback.accept(listed.keys());
-            }
+        keyspace.list(call, SlotSet.range(last.slot(), last.slot()), last, MAX_COUNT, null, rest -> {
+            keys.addAll(rest.keys());
+            pick.run();
         });
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ScanCommandsTest {
@@ -112,18 +113,27 @@ final class ScanCommandsTest {
     }
 
     @Test
-    void repliesAtEndOfPartitionAfterManyEmptyPages() {
+    void repliesAtStartOfSlotAfterManyEmptyPages() {
         for (int i = 0; i < 1400; i++) {
             commands.execute("SET {tag}" + i + " v PX 1");
         }
         commands.keyspace.advanceClock(1);
-        commands.execute("SET foo v"); // in a later partition
+        commands.execute("SET foo v"); // in a later slot
 
         ScanReply first = scan("0");
-
         assertThat(first.keys()).isEmpty();
+
         commands = new CommandLine(commands.keyspace);
         assertThat(scan(first.cursor())).isEqualTo(new ScanReply("0", List.of("foo")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SCAN 0, 1", "SCAN 0 MATCH key:1*, 1", "KEYS *, 1", "RANDOMKEY, 2"})
+    void listsFewKeysWithFewPages(String command, int maxPages) {
+        set("key:", 14);
+
+        assertThat(commands.execute(command)).contains("key:");
+        assertThat(commands.keyspace.pages).hasSizeBetween(1, maxPages);
     }
 
     @Test

@@ -1,0 +1,94 @@
+package io.murmur.antientropy;
+
+import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
+import io.murmur.model.SlotSet;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans the keys of one cache in several partitions, for a listing or a count. A scan that takes long ends with a
+ * partition, so that the reply arrives before the coordinator queries further replicas.
+ */
+final class CacheScan {
+
+    /** The time after which a scan visits no further partition. */
+    static final Duration MAX_DURATION = Duration.ofMillis(50);
+
+    private final SteppedScan steps;
+    private final CacheCells cells;
+    private final Clock clock;
+
+    /** The underlying scan operation; see {@link io.murmur.cluster.Storage#scanCache}. */
+    @FunctionalInterface
+    interface CacheCells {
+        void scan(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
+    }
+
+    /** Receives the result of a scan. */
+    @FunctionalInterface
+    interface Callback {
+
+        /**
+         * Called exactly once. A scan that runs out of time counts as completed.
+         *
+         * @param endSlot the first slot that may have unvisited keys, or {@link Slots#COUNT} if there is none
+         */
+        void accept(SteppedScan.Result result, int endSlot);
+    }
+
+    CacheScan(SteppedScan steps, CacheCells cells, Clock clock) {
+        this.steps = steps;
+        this.cells = cells;
+        this.clock = clock;
+    }
+
+    /**
+     * Visits the cache's cells of a kind in key order. The visitor also receives some cells of other kinds.
+     *
+     * @see SteppedScan#run
+     */
+    void run(
+            Ring ring,
+            String cache,
+            KeyKind kind,
+            SlotSet slots,
+            @Nullable Key after,
+            BooleanSupplier isActive,
+            Predicate<KeyedCell> visitor,
+            Callback callback) {
+        long endNanos = clock.monotonicNanos() + MAX_DURATION.toNanos();
+        int endOfFirstPartition = ring.lastSlot(ring.partitionOf(slots.first()));
+        var progress = new Object() {
+            int slot = slots.first();
+            boolean isOutOfTime;
+        };
+        steps.runFor(
+                cache,
+                kind,
+                (from, limit, onPage) -> cells.scan(cache, slots, from, limit, onPage),
+                after,
+                isActive,
+                entry -> {
+                    Key key = entry.key();
+                    if (key.slot() > progress.slot) {
+                        progress.slot = key.slot();
+                        progress.isOutOfTime =
+                                key.slot() > endOfFirstPartition && clock.monotonicNanos() - endNanos >= 0;
+                    }
+                    return !progress.isOutOfTime
+                            && (!key.cache().equals(cache) || !slots.contains(key.slot()) || visitor.test(entry));
+                },
+                result -> callback.accept(
+                        progress.isOutOfTime ? new SteppedScan.Result.Completed() : result,
+                        result instanceof SteppedScan.Result.Completed ? Slots.COUNT : progress.slot));
+    }
+}

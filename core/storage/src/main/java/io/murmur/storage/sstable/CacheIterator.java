@@ -1,0 +1,53 @@
+package io.murmur.storage.sstable;
+
+import com.google.common.collect.AbstractIterator;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
+import io.murmur.model.Slots;
+import io.murmur.model.Version;
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Iterates over the entries of one cache in some slots of an SSTable. Seeks past each long run of other entries, and
+ * returns a tombstone with {@link Version#ZERO} for one of their keys. The work for each returned entry is therefore
+ * bounded. Not thread-safe.
+ */
+final class CacheIterator extends AbstractIterator<SsTable.LazyEntry> {
+
+    /** A seek costs about as much as skipping this many entries. */
+    private static final int MAX_SKIPPED = 64;
+
+    private final SsTable table;
+    private final String cache;
+    private final SlotSet slots;
+    private Iterator<SsTable.LazyEntry> entries;
+
+    CacheIterator(SsTable table, String cache, SlotSet slots, byte[] after) {
+        this.table = table;
+        this.cache = cache;
+        this.slots = slots;
+        this.entries = table.iterateFrom(after, false);
+    }
+
+    @Override
+    protected SsTable.@Nullable LazyEntry computeNext() {
+        for (int skipped = 0; entries.hasNext(); skipped++) {
+            SsTable.LazyEntry entry = entries.next();
+            Key key = entry.key();
+            if (key.cache().equals(cache) && slots.contains(key.slot())) {
+                return entry;
+            }
+            int nextSlot = slots.next(key.cache().compareTo(cache) < 0 ? key.slot() : key.slot() + 1);
+            if (nextSlot == Slots.COUNT) {
+                break;
+            }
+            if (skipped == MAX_SKIPPED) {
+                entries = table.iterateFrom(SsTableKey.startOf(nextSlot, cache), true);
+                return new SsTable.LazyEntry(key, () -> new Cell.Tombstone(Version.ZERO));
+            }
+        }
+        return endOfData();
+    }
+}
