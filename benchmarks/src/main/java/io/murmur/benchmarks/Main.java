@@ -2,6 +2,7 @@ package io.murmur.benchmarks;
 
 import io.murmur.benchmarks.collections.CollectionsCommand;
 import io.murmur.benchmarks.cost.CostCommand;
+import io.murmur.benchmarks.cost.ScansCommand;
 import io.murmur.benchmarks.cost.TransactionsCommand;
 import io.murmur.benchmarks.failover.FailoverCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             CostCommand.class,
             TransactionsCommand.class,
+            ScansCommand.class,
             CollectionsCommand.class,
             PeersCommand.class,
             CacheableCommand.class,

@@ -54,7 +54,8 @@ final class CostReport {
                 cell("%,.1f", server, servers, Sample::cpuMicros));
     }
 
-    private static <T> String cell(String format, String server, Map<String, T> servers, ToDoubleFunction<T> metric) {
+    /** Formats one figure of a server, followed by its ratio to the baseline for the current build. */
+    static <T> String cell(String format, String server, Map<String, T> servers, ToDoubleFunction<T> metric) {
         double figure = metric.applyAsDouble(Objects.requireNonNull(servers.get(server)));
         T baseline = servers.get(BASELINE);
         return baseline != null && server.equals(CURRENT)

@@ -68,6 +68,11 @@ final class TurnOptions {
         return Duration.ofNanos((long) Math.ceil(seconds * 1e9));
     }
 
+    @Nullable
+    Path baseline() {
+        return baseline;
+    }
+
     /** Returns null if there is no {@code --baseline}. */
     @Nullable
     LocalCluster startBaseline(ClusterOptions cluster) throws IOException, InterruptedException {
