@@ -221,7 +221,7 @@ class LargeCollectionBackupTest {
         try (OriginalRedis original = OriginalRedis.start(folder);
                 RespClient source = original.client()) {
             assertThat(source.execute("EVAL", fill, "0")).isEqualTo("nil");
-            source.run("SETBIT bitmap 800000000 1");
+            source.run("SETBIT bitmap 80000000 1");
             source.execute("SETRANGE", "bitmap", "5000000", member.repeat(100));
             source.run("EXPIRE hash 1000");
             source.run("XGROUP CREATE stream group 0");

@@ -118,8 +118,8 @@ class RespCrossSlotTest {
 
     @Test
     void pipelinedScriptsRunInOrderAndFailSeparately() throws Exception {
-        String script =
-                "for i = 2, ARGV[1] do redis.call('SETRANGE', i, 4000000, 'x') end return redis.call('INCR', 'b')";
+        String script = "local value for i = 2, ARGV[1] do value = value or ('x'):rep(2000):rep(2000)"
+                + " redis.call('SET', i, value) end return redis.call('INCR', 'b')";
         // The first error comes from Lua. The second aborts the transaction, which writes too much.
         Map<Integer, String> invalid = Map.of(20, "text", 60, "30");
         RespClient client = clients.getFirst();
@@ -167,7 +167,7 @@ class RespCrossSlotTest {
 
     @Test
     void rejectsOversizedTransactionBeforeWriting() throws Exception {
-        assertThat(eval("for i = 1, 81 do redis.call('SETRANGE', i, 1048575, 'x') end"))
+        assertThat(eval("local value = ('x'):rep(1024):rep(1024) for i = 1, 81 do redis.call('SET', i, value) end"))
                 .contains("can write at most 80 MiB");
         assertThat(run(0, "EXISTS 1 81")).isEqualTo("0");
     }

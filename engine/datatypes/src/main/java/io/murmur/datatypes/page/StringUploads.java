@@ -7,7 +7,6 @@ import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,7 +18,7 @@ final class StringUploads {
     private final AtomicExecutor operation;
 
     /** The roots of the completed uploads. */
-    private final Map<byte[], TypedValue> roots = new IdentityHashMap<>();
+    private final IdentityHashMap<byte[], TypedValue> roots = new IdentityHashMap<>();
 
     StringUploads(AtomicExecutor operation) {
         this.operation = operation;

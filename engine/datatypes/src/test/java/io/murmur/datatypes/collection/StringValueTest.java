@@ -125,6 +125,6 @@ final class StringValueTest {
     void sparseStringStoresOnlyItsData() {
         int writes = 2000;
         random.ints(writes, 0, Limits.STRING_CEILING_BYTES).forEach(offset -> write(offset, new byte[] {1}));
-        assertTrue(value.totalBytes() < 12 * writes, value.totalBytes() + " bytes stored");
+        assertTrue(value.totalBytes() < 12L * writes, value.totalBytes() + " bytes stored");
     }
 }

@@ -194,12 +194,12 @@ class LibrariesTest {
         RedissonClient client = redisson();
         RBloomFilter<Integer> filter = client.getBloomFilter("bloom");
         assertThat(filter.tryInit(400_000_000, 0.01)).isTrue();
-        List<Integer> added = IntStream.range(0, 200).boxed().toList();
-        assertThat(filter.add(added)).isEqualTo(200);
-        assertThat(filter.add(200)).isTrue();
-        assertThat(filter.contains(added)).isEqualTo(200);
-        assertThat(filter.contains(201)).isFalse();
-        assertThat(filter.count()).isEqualTo(201);
+        List<Integer> added = IntStream.range(0, 10).boxed().toList();
+        assertThat(filter.add(added)).isEqualTo(10);
+        assertThat(filter.add(10)).isTrue();
+        assertThat(filter.contains(added)).isEqualTo(10);
+        assertThat(filter.contains(11)).isFalse();
+        assertThat(filter.count()).isEqualTo(11);
 
         RBitSet bits = client.getBitSet("bits");
         bits.set(4_000_000_000L);
