@@ -259,7 +259,8 @@ final class TransactionCluster {
     }
 
     private void send(NodeEnvironment from, NodeId to, Message message) {
-        if (message instanceof TransactionMessage) {
+        // A replica with a slow disk may reply long after the transaction has ended.
+        if (message instanceof TransactionMessage && !(message instanceof TransactionMessage.Replies)) {
             lastTransactionMessageNanos = world.nowNanos();
         }
         if (message instanceof TransactionMessage.Requests all) {
