@@ -2,6 +2,7 @@ package io.murmur.datatypes.page;
 
 import io.murmur.cluster.Loop;
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.InlinePage;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -41,8 +42,8 @@ final class PageFlusher {
     }
 
     /**
-     * Starts writing the inline pages of a committed root. The changes of a batch are committed together, and only the
-     * newest of their roots is flushed, because it has all pages that are still reachable.
+     * Starts writing the inline pages of a committed root. Of the roots that arrive before the key's event loop gets to
+     * them, such as those of a batch, only the newest is flushed. It has all pages that are still reachable.
      */
     void start(Key key, Consistency serial, StoredRoot root) {
         if (root.inlineBytes() == 0) {
@@ -53,13 +54,13 @@ final class PageFlusher {
         store.cluster().loopOf(key).execute(() -> {
             StoredRoot newest = newestRoots.remove(target);
             if (newest != null) {
-                var unused = flush(key, serial, newest.inlinePages());
+                var unused = flush(key, serial, newest.inline());
             }
         });
     }
 
     /** Writes pages of a collection that has a committed root. The future completes on the key's event loop. */
-    CompletableFuture<Void> flush(Key key, Consistency serial, List<Page> pages) {
+    CompletableFuture<Void> flush(Key key, Consistency serial, List<InlinePage> pages) {
         if (pages.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -84,13 +85,14 @@ final class PageFlusher {
             loop.timers().after(IDLE_TIME, this::endIfIdle);
         }
 
-        CompletableFuture<Void> add(List<Page> pages) {
+        CompletableFuture<Void> add(List<InlinePage> pages) {
             lastUseNanos = store.clock().monotonicNanos();
             inFlight.values().removeIf(CompletableFuture::isDone);
             PageQuorum quorum = store.quorum(target.serial);
             List<Page> unwritten = pages.stream()
                     .filter(page ->
                             !inFlight.containsKey(page.name()) && !store.cache().isDurable(page.name(), quorum))
+                    .map(InlinePage::toPage)
                     .toList();
             if (!unwritten.isEmpty()) {
                 CompletableFuture<Void> written = write(unwritten);

@@ -222,11 +222,10 @@ final class RootAdmission {
             boolean staysInline = leased.containsKey(id)
                     && backlogBytes + addedBytes <= store.settings().maxRerunInlineBytes();
             if (previous != null && addedBytes > 0 && backlogBytes > maxBacklogBytes) {
-                List<Page> pages = pending.stream()
+                List<InlinePage> backlog = pending.stream()
                         .filter(page -> page.name().number() < firstNew)
-                        .map(InlinePage::toPage)
                         .toList();
-                work.add(isInTransaction ? writeWhileLocked(previous, pages) : () -> flush(previous, pages));
+                work.add(isInTransaction ? writeWhileLocked(previous, InlinePage.toPages(backlog)) : () -> flush(previous, backlog));
             } else if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
                 operation.pinned().reserveForWrite(addedBytes);
                 List<Page> pages = InlinePage.toPages(pending);
@@ -267,10 +266,10 @@ final class RootAdmission {
         return next.addsTo(previous.root);
     }
 
-    private CompletableFuture<Void> flush(Placed committed, List<Page> pages) {
+    private CompletableFuture<Void> flush(Placed committed, List<InlinePage> pages) {
         return store.flusher()
                 .flush(committed.key, level, pages)
-                .thenRunAsync(() -> markWritten(pages), operation.loop());
+                .thenRunAsync(() -> pages.forEach(page -> written.add(page.name())), operation.loop());
     }
 
     /** Writes the pages of an uncommitted root. The next run produces them again, unless its input has changed. */
@@ -307,7 +306,7 @@ final class RootAdmission {
     private CompletableFuture<Void> write(Key key, List<Page> pages) {
         return PageRequests.inSequence(
                         PageRequests.batches(pages), batch -> requests.get().write(key.cache(), level, batch))
-                .thenRun(() -> markWritten(pages));
+                .thenRun(() -> pages.forEach(page -> written.add(page.name())));
     }
 
     /** Returns the duration of a lease that starts now, and covers the rest of the request. */
@@ -319,9 +318,5 @@ final class RootAdmission {
             leaseEndNanos = OptionalLong.of(operation.nowNanos() + lease.toNanos());
         }
         return lease;
-    }
-
-    private void markWritten(List<Page> pages) {
-        pages.forEach(page -> written.add(page.name()));
     }
 }

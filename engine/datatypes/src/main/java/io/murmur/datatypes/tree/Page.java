@@ -42,7 +42,7 @@ public record Page(PageName name, byte[] content) {
         return new PageReader(name.collection(), content, 0, content.length).readAll(TreeNode::read);
     }
 
-    /** Implements {@link PagedTree#rank} for a leaf, without decoding its elements. */
+    /** Implements {@link PagedTree#rank} for a {@linkplain #verifyLeaf verified} leaf, without decoding its elements. */
     long rankInLeaf(byte[] key) {
         return leafReader().readPrefix(in -> {
             long count = in.readNumber();
@@ -56,7 +56,7 @@ public record Page(PageName name, byte[] content) {
         });
     }
 
-    /** Returns one element of a leaf, without decoding the others. */
+    /** Returns one element of a {@linkplain #verifyLeaf verified} leaf, without decoding the others. */
     Element elementInLeaf(long rank) {
         return leafReader().readPrefix(in -> {
             in.readNumber();
@@ -67,11 +67,15 @@ public record Page(PageName name, byte[] content) {
         });
     }
 
-    private PageReader leafReader() {
+    /** Verifies that this page is an intact leaf with {@code count} elements. */
+    void verifyLeaf(long count) {
         verify();
-        if (content[0] != LEAF) {
+        if (content[0] != LEAF || leafReader().readPrefix(PageReader::readNumber) != count) {
             throw new DamagedCollectionException(name + " does not match its parent");
         }
+    }
+
+    private PageReader leafReader() {
         return new PageReader(name.collection(), content, 1, content.length);
     }
 

@@ -146,7 +146,11 @@ final class Subtree {
 
     private Page page(Stored source, PageTable pages) {
         if (page == null) {
-            page = pages.get(source.page());
+            Page found = pages.get(source.page());
+            if (height == 0) {
+                found.verifyLeaf(source.patch().storedCount());
+            }
+            page = found;
         }
         return page;
     }

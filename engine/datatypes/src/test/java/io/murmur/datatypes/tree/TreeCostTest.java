@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.murmur.model.TypedValue;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TreeCostTest {
 
     private static final int OPERATIONS = 4000;
+    private static final int KEYS = 50_000;
     private static final byte[] JOB = new byte[200];
 
     private final TreeFixture fixture = new TreeFixture(TreeShape.DEFAULT);
@@ -75,8 +78,14 @@ class TreeCostTest {
     void lookupDoesNotDecodeTheBufferedChanges() {
         fillWithBufferedChanges();
         TypedValue root = fixture.disk().store(fixture.root());
-        Runnable lookup = () -> Root.decode(root, fixture.disk()).tree(0).get(TreeFixture.key(12_345));
-        assertThat(allocatedBytes(lookup)).isLessThan(10_000);
+        List<byte[]> keys = changedKeys().subList(0, 100);
+        List<byte @Nullable []> values = new ArrayList<>();
+        Runnable lookups = () -> {
+            values.clear();
+            keys.forEach(key -> values.add(Root.decode(root, fixture.disk()).tree(0).get(key)));
+        };
+        assertThat(allocatedBytes(lookups) / keys.size()).isLessThan(20_000);
+        assertThat(values).containsExactlyElementsOf(keys);
     }
 
     @Test
@@ -94,13 +103,15 @@ class TreeCostTest {
 
     /** Leaves changes in the branches of a large tree, and the pages that they have caused inline. */
     private void fillWithBufferedChanges() {
-        int size = 50_000;
-        fixture.fill(size, (tree, i) -> tree.append(TreeFixture.key(i), TreeFixture.key(0)));
-        List<byte[]> keys = new Random(1).longs(8000, 0, size).mapToObj(TreeFixture::key).toList();
+        fixture.fill(KEYS, (tree, i) -> tree.append(TreeFixture.key(i), TreeFixture.key(0)));
         fixture.change(tree -> {
-            tree.prefetchRange(0, size, false);
-            keys.forEach(key -> tree.put(key, key));
+            tree.prefetchRange(0, KEYS, false);
+            changedKeys().forEach(key -> tree.put(key, key));
         });
+    }
+
+    private static List<byte[]> changedKeys() {
+        return new Random(1).longs(8000, 0, KEYS).mapToObj(TreeFixture::key).toList();
     }
 
     /** Measures the second run of an action, because the first one loads classes. */
