@@ -256,6 +256,7 @@ class PageLimitsTest {
                             case "get" -> absent;
                             case "wallMillis" -> 0L;
                             case "wrongRuns" -> 0;
+                            case "hasTags" -> false;
                             default -> writes.add(method);
                         });
                 var unused = transaction
