@@ -48,13 +48,17 @@ class PagedStringRulesTest {
 
     /** Overwrites a range, and returns whether the string is paged afterwards. */
     private boolean write(PagedCluster cluster, int offset, int length) {
+        return resultOf(tryWrite(cluster, offset, length));
+    }
+
+    private CasOutcome<Boolean> tryWrite(PagedCluster cluster, int offset, int length) {
         byte[] part = new byte[length];
         random.nextBytes(part);
-        return resultOf(cluster.<Boolean>change(writer(cluster), KEY, pages -> (cell, now) -> {
+        return cluster.change(writer(cluster), KEY, pages -> (cell, now) -> {
             StringValue string = StringValue.of(cell, pages);
             string.write(offset, part);
             return new UpdateFunction.Update.Put<>(string.encode(), Cell.NEVER, string.isPaged());
-        }));
+        });
     }
 
     /** Replaces the value with an upload. */
@@ -135,6 +139,17 @@ class PagedStringRulesTest {
         resultOf(cluster.put(writer(cluster), KEY, FLAT, 0));
         assertThat(cluster.audit()).isEmpty();
         assertThat(cluster.pages()).isEmpty();
+    }
+
+    @Test
+    void stringThatIsTooLargeForAFallbackIsNotConvertedDuringACut() {
+        PagedCluster cluster = new PagedCluster(Mutant.NONE, 2, ClusterScenario.CACHE);
+        resultOf(cluster.put(writer(cluster), KEY, TypedValue.string(new byte[(4 << 20) + 1]), 0));
+        cluster.cutRegions();
+        cluster.run(20);
+
+        assertThat(tryWrite(cluster, 0, 3000).toString()).contains("while a region is unreachable");
+        assertThat(cluster.root(writer(cluster), KEY).value().isString()).isTrue();
     }
 
     @Test

@@ -256,7 +256,7 @@ public final class CacheCodec<K, V> {
         try {
             V value = values instanceof RawCodec<V> raw
                     ? raw.fromStored().apply(stored)
-                    : values.decode(RawCodec.checkNotCollection(stored).bytes());
+                    : values.decode(RawCodec.checkReadable(stored).bytes());
             return Objects.requireNonNull(value, "the codec returned null");
         } catch (RuntimeException e) {
             throw badRequest("cannot decode a stored value of cache '" + name + "': " + e.getMessage(), e);

@@ -14,7 +14,7 @@ public record RawCodec<T>(Function<T, TypedValue> toStored, Function<TypedValue,
     public static final Codec<TypedValue> ALL = new RawCodec<>(value -> value, value -> value);
 
     /** Passes strings and placeholders through, and fails to decode collections. */
-    public static final Codec<TypedValue> ENTRIES = new RawCodec<>(value -> value, RawCodec::checkNotCollection);
+    public static final Codec<TypedValue> ENTRIES = new RawCodec<>(value -> value, RawCodec::checkReadable);
 
     /** Implements {@link Codec#raw}. */
     public static <T> Codec<T> of(
@@ -25,7 +25,7 @@ public record RawCodec<T>(Function<T, TypedValue> toStored, Function<TypedValue,
     }
 
     /** Returns its argument, or throws an {@link IllegalArgumentException} if it is a collection or a root. */
-    public static TypedValue checkNotCollection(TypedValue value) {
+    public static TypedValue checkReadable(TypedValue value) {
         if (value.isPagedString()) {
             throw new IllegalArgumentException("this key holds a string of more than " + Limits.VALUE_CEILING_BYTES
                     + " bytes; read it with a Redis client");

@@ -99,10 +99,10 @@ final class PagedString {
     // ---- reading
 
     byte[] read(int from, int to) {
-        byte[] bytes = new byte[to - from];
         int block = blockOf(from);
         List<TreeEntry> entries = tree.range(from == block ? rankOf(from) : firstEditReaching(from), rankOf(to));
         byte[] base = from == block ? null : tree.get(baseKey(block));
+        byte[] bytes = new byte[to - from];
         if (base != null) {
             apply(new TreeEntry(baseKey(block), base), from, bytes);
         }

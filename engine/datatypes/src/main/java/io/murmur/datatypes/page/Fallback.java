@@ -56,6 +56,11 @@ public record Fallback(@Nullable TypedValue value, long expiresAtMillis, String 
                 : new Fallback(null, Cell.NEVER, quorum.id(), 0);
     }
 
+    /** Returns whether a cell has a flat string to which no root could return. */
+    static boolean isOversizedString(Cell cell) {
+        return cell instanceof Cell.Live live && live.value().isString() && live.value().length() > MAX_VALUE_BYTES;
+    }
+
     private static Fallback decode(WireReader in) {
         long expiresAtMillis = in.readLong();
         String quorumId = in.readText(in.remaining());

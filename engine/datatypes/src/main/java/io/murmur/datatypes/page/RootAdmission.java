@@ -196,6 +196,10 @@ final class RootAdmission {
             if (mayLackPages && keepsFallbacks()) {
                 // A restored string would have lost its tags.
                 boolean keepsString = isString && !operation.hasTags(next.key);
+                if (isString && operation.hasCreated(id) && Fallback.isOversizedString(replaced)) {
+                    throw new PageException(new Failure.BadRequest("the string '" + next.key + "' is too large to be"
+                            + " converted to pages while a region is unreachable; retry later, or replace it with SET"));
+                }
                 fallback = Fallback.replacing(replaced, keepsString, quorum).restamped(root, regional);
             }
             return fallback == null ? root.withFallback(null) : fallback.attachTo(root);

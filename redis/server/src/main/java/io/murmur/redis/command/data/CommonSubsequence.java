@@ -28,8 +28,8 @@ final class CommonSubsequence {
     }
 
     /** Returns whether the table for these strings would exceed the size limit. */
-    static boolean isTooLarge(byte[] first, byte[] second) {
-        return (first.length + 1L) * (second.length + 1L) > MAX_CELLS;
+    static boolean isTooLarge(int firstLength, int secondLength) {
+        return (firstLength + 1L) * (secondLength + 1L) > MAX_CELLS;
     }
 
     static CommonSubsequence of(byte[] first, byte[] second) {

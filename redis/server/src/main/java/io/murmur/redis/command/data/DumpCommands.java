@@ -29,10 +29,13 @@ import java.util.Optional;
 public final class DumpCommands implements CommandGroup {
 
     /**
-     * The size to which a smaller payload may expand: twice the value limit, because some encodings double the size of
+     * The maximum size of a decoded collection: twice the value limit, because some encodings double the size of
      * small elements.
      */
     private static final int MAX_DECODED_BYTES = 2 * Limits.VALUE_CEILING_BYTES;
+
+    /** The first byte of the payload of a string. */
+    private static final byte STRING_TYPE = 0;
 
     /** The assumed compression ratio, used to estimate the cost of decoding a payload. */
     private static final int COMPRESSION_RATIO = 16;
@@ -140,9 +143,10 @@ public final class DumpCommands implements CommandGroup {
             long millis = request.integer(2);
             check(millis >= 0, "ERR Invalid TTL value, must be >= 0");
             byte[] payload = request.argument(3);
+            boolean isString = payload.length > 0 && payload[0] == STRING_TYPE;
             TypedValue value = RdbValueConverter.fromRedis(
                     DumpPayload.read(
-                            payload, Math.clamp(payload.length, MAX_DECODED_BYTES, (int) Keyspace.MAX_VALUE_BYTES)),
+                            payload, isString ? (int) Keyspace.MAX_VALUE_BYTES : MAX_DECODED_BYTES),
                     keyspace.pages(call, request.argument(1)));
             Expiry expiry = millis == 0
                     ? Expiry.of(call.cache())

@@ -5,6 +5,8 @@ import static io.murmur.redis.resp.CommandException.check;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
+import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.command.CommandGroup;
@@ -22,8 +24,10 @@ import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -344,16 +348,26 @@ public final class StringCommands implements CommandGroup {
     /** Returns the reply to MGET, which has nil for a value that is not a string. */
     private Reply bulks(CommandCall call, List<byte[]> keys, List<Cell.@Nullable Live> cells) {
         List<Reply> replies = new ArrayList<>(keys.size());
+        Set<PageName> missing = new LinkedHashSet<>();
         long pagedBytes = 0;
         for (int i = 0; i < keys.size(); i++) {
             Cell.Live cell = cells.get(i);
             if (StringUpdates.isPaged(cell)) {
-                replies.add(new StringKey(keyspace, call, keys.get(i)).bulk(cell));
+                try {
+                    replies.add(new StringKey(keyspace, call, keys.get(i)).bulk(cell));
+                } catch (MissingPages e) {
+                    // One fetch serves all keys.
+                    missing.addAll(e.names());
+                    continue;
+                }
                 pagedBytes += ReplyWriter.bytesOf(replies.getLast());
                 check(pagedBytes <= Keyspace.MAX_VALUE_BYTES, "ERR too many large strings; request fewer keys");
             } else {
                 replies.add(StringUpdates.isStringOrAbsent(cell) ? StringUpdates.flatBulk(cell) : Reply.NIL);
             }
+        }
+        if (!missing.isEmpty()) {
+            throw new MissingPages(missing);
         }
         return new Reply.Array(replies);
     }
@@ -475,15 +489,19 @@ public final class StringCommands implements CommandGroup {
             if (!found.stream().allMatch(StringUpdates::isStringOrAbsent)) {
                 throw new CommandException("ERR The specified keys must contain string values");
             }
+            check(!CommonSubsequence.isTooLarge(length(found.get(0)), length(found.get(1))), CommonSubsequence.TOO_LONG);
             byte[] first = key(call).bytes(found.get(0));
             byte[] second = new StringKey(keyspace, call, request.argument(2)).bytes(found.get(1));
-            check(!CommonSubsequence.isTooLarge(first, second), CommonSubsequence.TOO_LONG);
             CommonSubsequence common = CommonSubsequence.of(first, second);
             return matches != null
                     ? matches.of(common)
                     : lengthOnly ? Reply.number(common.length()) : new Reply.Bulk(common.bytes());
         };
         keyspace.readAll(call, request.arguments(1).subList(0, 2), toReply, call::reply);
+    }
+
+    private static int length(Cell.@Nullable Live string) {
+        return string == null ? 0 : StringValue.lengthOf(string.value());
     }
 
     // ---- digests, conditional deletes, MSETEX and INCREX

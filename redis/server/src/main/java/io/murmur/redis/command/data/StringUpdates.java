@@ -49,6 +49,9 @@ final class StringUpdates {
      * @throws CommandException if the value is not a string
      */
     static Reply flatBulk(Cell.@Nullable Live current) {
+        if (isPaged(current)) {
+            throw new IllegalArgumentException("the string is paged");
+        }
         return current == null ? Reply.NIL : new Reply.Bulk(flatBytes(current));
     }
 

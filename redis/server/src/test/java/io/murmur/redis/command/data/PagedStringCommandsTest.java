@@ -110,6 +110,18 @@ class PagedStringCommandsTest {
     }
 
     @Test
+    void mgetFetchesThePagesOfAllKeysTogether() {
+        StringBuilder command = new StringBuilder("MGET");
+        for (int key = 0; key < 20; key++) {
+            fill("s" + key, 40_000);
+            command.append(" s").append(key);
+        }
+        long before = redis.keyspace.fetchRounds();
+        assertThat(run(command.toString()).length()).isGreaterThan(20 * 40_000);
+        assertThat(redis.keyspace.fetchRounds() - before).isLessThanOrEqualTo(2);
+    }
+
+    @Test
     void longReplyIsReadWhileItIsSent() {
         run("SETBIT s " + LAST_BIT + " 1");
         assertThat(redis.send(CommandRequest.of("GET", "s")))
@@ -117,7 +129,7 @@ class PagedStringCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DIGEST s", "DUMP s", "LCS s none", "EVAL \"return redis.call('GET', 's')\" 0"})
+    @ValueSource(strings = {"DIGEST s", "DUMP s",  "EVAL \"return redis.call('GET', 's')\" 0"})
     void commandThatNeedsTheWholeStringInMemoryHasALimit(String command) {
         run("SETBIT s " + LAST_BIT + " 1");
         assertThat(run(command)).startsWith("(error)").contains("64 MiB");
