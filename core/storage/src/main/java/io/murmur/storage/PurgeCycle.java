@@ -172,6 +172,8 @@ final class PurgeCycle {
     }
 
     private void allow() {
+        // Deleted values must not outlive their tombstones in a spare file.
+        log.deleteSparesSoon();
         shardsAllowing = shards.size();
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);

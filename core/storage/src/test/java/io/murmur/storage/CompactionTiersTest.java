@@ -61,6 +61,35 @@ class CompactionTiersTest {
         assertThat(bench.store.counters().tables()).isOne();
     }
 
+    @Test
+    void lookupsDoNotRepeatFailedCompaction() {
+        for (int table = 0; table < 4; table++) {
+            writeTable(table);
+        }
+        bench.faults.fill("tables/");
+        long before = bench.faults.tableBytesWritten();
+        read(14_000);
+        long afterFailure = bench.faults.tableBytesWritten();
+
+        read(2_000);
+
+        assertThat(bench.faults.tableBytesWritten()).isEqualTo(afterFailure).isGreaterThan(before);
+    }
+
+    @Test
+    void purgesTombstonesDespiteFalsePositivesOfOtherTables() {
+        writeTable(0);
+        int tombstones = 2_000;
+        for (int number = 1; number <= tombstones; number++) {
+            bench.write(key(-number), StorageContract.tombstone(++timestamp));
+        }
+
+        bench.raise(1_000);
+        bench.purge();
+
+        assertThat(bench.store.counters().get(StoreCounter.PURGED)).isEqualTo(tombstones);
+    }
+
     private void writeTable(int range) {
         for (int number = 0; number < KEYS_PER_TABLE; number++) {
             bench.write(

@@ -14,11 +14,14 @@ import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
 import io.murmur.storage.log.ForgedRecords;
 import io.murmur.storage.log.LogOffsets;
+import io.murmur.storage.log.LogReplay;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests commit log segments that overwrite the files of obsolete ones. */
@@ -74,19 +77,27 @@ class LogRecyclingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 9, LogOffsets.IN_FIRST_RECORD})
-    void detectsCorruptHeaderOrRecordOfReusedFile(int position) throws IOException {
+    @CsvSource({"true,false", "false,true", "true,true"})
+    void detectsCorruptionOfReusedFileWithoutReplayingOldContent(boolean inHeader, boolean inRecord) throws IOException {
         writeUntilSpare();
         int spares = spares().size();
         while (spares().size() == spares) {
             write(1);
         }
         write(1);
-        bench.disk.flipBit(segments().getLast(), position, 1);
+        if (inHeader) {
+            bench.disk.flipBit(segments().getLast(), LogOffsets.IN_SALT, 1);
+        }
+        if (inRecord) {
+            bench.disk.flipBit(segments().getLast(), LogOffsets.IN_FIRST_RECORD, 1);
+        }
+        List<Key> replayed = new ArrayList<>();
 
-        bench.powerCut();
+        LogReplay.Replayed result = LogReplay.replay(bench.disk, (segment, write) -> replayed.add(write.key()));
 
-        assertThat(bench.store.damage()).isNotEmpty();
+        assertThat(result.damage()).isNotEmpty();
+        assertThat(replayed).doesNotContain(FORGED);
+        assertThat(replayed.contains(key(written - 1))).isEqualTo(!inHeader || !inRecord);
     }
 
     @Test
@@ -150,6 +161,16 @@ class LogRecyclingTest {
         }
 
         assertThat(bench.files("log", "")).hasSize(1);
+    }
+
+    @Test
+    void deletesSparesBeforeTombstonesArePurged() {
+        writeUntilSpare();
+
+        bench.raise(1);
+        bench.purge();
+
+        assertThat(spares()).isEmpty();
     }
 
     @Test

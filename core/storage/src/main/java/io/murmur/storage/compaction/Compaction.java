@@ -1,6 +1,7 @@
 package io.murmur.storage.compaction;
 
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
@@ -9,6 +10,7 @@ import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableSet;
 import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -101,7 +103,7 @@ final class Compaction {
      * after an exception.
      *
      * @throws IOException if the output cannot be written
-     * @throws java.io.UncheckedIOException if an input cannot be read
+     * @throws UncheckedIOException if an input cannot be read
      */
     boolean step() throws IOException {
         long bytes = 0;
@@ -131,13 +133,27 @@ final class Compaction {
         }
         long hash = KeyHash.of(entry.key());
         for (SsTable table : tables.tables()) {
-            if (table.mightContain(entry.key(), hash) && !inputs.contains(table)) {
+            if (table.mightContain(entry.key(), hash) && !inputs.contains(table) && contains(table, entry.key())) {
                 overlapping.add(table);
                 retainedTombstones++;
                 return false;
             }
         }
         return true;
+    }
+
+    /** Rules out a false positive of the Bloom filter, which would retain the same tombstone in every round. */
+    private static boolean contains(SsTable table, Key key) {
+        if (!table.acquire()) {
+            return true;
+        }
+        try {
+            return table.versionOf(key) != null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            table.release();
+        }
     }
 
     private void finish() throws IOException {

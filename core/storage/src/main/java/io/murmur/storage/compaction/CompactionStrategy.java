@@ -36,7 +36,7 @@ public final class CompactionStrategy {
     private static final int MAX_INPUTS = 32;
 
     /**
-     * A tier is compacted once its lookups have wasted about as much time as the compaction will take, as in LevelDB.
+     * A tier is compacted once requests have spent about as much time in its SSTables as the compaction will take.
      * Rewriting this many bytes takes about as long as one lookup.
      */
     private static final long BYTES_PER_LOOKUP = 2 << 10;
@@ -65,6 +65,8 @@ public final class CompactionStrategy {
     private final StoreCounters counters;
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile boolean isPaused;
+    /** The SSTables when lookups last started a compaction. If that fails, further lookups do not repeat it. */
+    private volatile List<Long> lastSearchedOften = List.of();
 
     public CompactionStrategy(
             SsTableSet tables,
@@ -93,7 +95,10 @@ public final class CompactionStrategy {
 
     /** Starts a compaction if lookups have made one worthwhile. Does not block. Thread-safe. */
     public void startIfSearchedOften() {
-        if (!running.get() && tiers(tables.tables()).stream().anyMatch(CompactionStrategy::isDue)) {
+        List<SsTable> live = tables.tables();
+        List<Long> numbers = live.stream().map(SsTable::number).toList();
+        if (!running.get() && !numbers.equals(lastSearchedOften) && tiers(live).stream().anyMatch(CompactionStrategy::isDue)) {
+            lastSearchedOften = numbers;
             startIfNeeded();
         }
     }

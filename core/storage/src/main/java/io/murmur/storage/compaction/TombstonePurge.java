@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Slots;
 import io.murmur.storage.sstable.SsTable;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,8 +41,8 @@ public final class TombstonePurge {
      */
     private final Map<Long, Long> alreadyDropped = new HashMap<>();
 
-    /** SSTables to compact together, because tombstones in one may shadow cells in the others. */
-    private Set<Long> overlapping = Set.of();
+    /** SSTables to compact together, because tombstones in the first may shadow cells in the others. */
+    private List<Long> overlapping = List.of();
 
     public TombstonePurge(RangeTombstoneIndex clears) {
         this.clears = clears;
@@ -81,12 +82,13 @@ public final class TombstonePurge {
     synchronized List<SsTable> choose(List<SsTable> tables) {
         List<SsTable> chosen = tables.stream()
                 .filter(table -> overlapping.contains(table.number()))
+                .sorted(Comparator.comparing(table -> table.number() != overlapping.getFirst()))
                 .limit(MAX_INPUTS)
                 .toList();
         if (chosen.size() > 1) {
             return chosen;
         }
-        overlapping = Set.of();
+        overlapping = List.of();
         return tables.stream()
                 .filter(table -> candidates.contains(table.number()) && isWorthRewriting(table))
                 .limit(1)
@@ -111,7 +113,7 @@ public final class TombstonePurge {
             candidates.remove(table.number());
             alreadyDropped.remove(table.number());
             if (overlapping.contains(table.number())) {
-                overlapping = Set.of();
+                overlapping = List.of();
             }
         }
     }
@@ -134,7 +136,7 @@ public final class TombstonePurge {
             numbers.add(other.number());
         }
         if (retained > 0 && retained >= MIN_DROPPABLE_SHARE * entries) {
-            overlapping = Set.copyOf(numbers);
+            overlapping = List.copyOf(numbers);
         }
     }
 }

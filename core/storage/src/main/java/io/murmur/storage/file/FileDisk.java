@@ -3,6 +3,7 @@ package io.murmur.storage.file;
 import com.sun.management.OperatingSystemMXBean;
 import io.murmur.cluster.Disk;
 import java.io.IOException;
+import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -182,11 +183,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         return store.getTotalSpace();
     }
 
-    /** Returns the memory of the machine or container, less the current heap. */
+    /** Returns the memory of the machine or container, less the current heap and the direct buffers. */
     @Override
     public long cacheBytes() {
+        long directBytes = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
         return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                ? system.getTotalMemorySize() - Runtime.getRuntime().totalMemory()
+                ? system.getTotalMemorySize() - Runtime.getRuntime().totalMemory() - directBytes
                 : Long.MAX_VALUE;
     }
 

@@ -10,6 +10,7 @@ import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +148,13 @@ final class LogFormat {
             writes.add(new KeyedCell(key, CellCodec.readCell(in)));
         }
         return writes;
+    }
+
+    /** Returns the ID in a segment's first record if that is valid. No value is ever stored at that offset. */
+    static OptionalLong idOfFirstRecord(byte[] bytes, LongPredicate isSegmentId) {
+        return validRecordAt(bytes, HEADER_BYTES, isSegmentId) == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(ByteBuffer.wrap(bytes).getLong(HEADER_BYTES + 8));
     }
 
     /** Returns the highest synced length in any valid record from this offset on, or 0. */

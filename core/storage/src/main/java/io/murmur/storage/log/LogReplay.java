@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
@@ -151,9 +152,11 @@ public final class LogReplay {
         int at = LogFormat.HEADER_BYTES;
         LogFormat.Header header = LogFormat.headerOf(bytes, segment);
         // A reused file gets its name only after its new header is durable. A bad header thus means damage, or a new
-        // file without records, and both are told apart without the salt.
-        LongPredicate isSegmentId =
-                header == null ? id -> LogFormat.hasNumber(id, segment) : id -> id == header.segmentId();
+        // file without records. Records with any salt tell these cases apart, but could be forged.
+        LongPredicate hasNumber = id -> LogFormat.hasNumber(id, segment);
+        OptionalLong segmentId =
+                header == null ? LogFormat.idOfFirstRecord(bytes, hasNumber) : OptionalLong.of(header.segmentId());
+        LongPredicate isSegmentId = id -> segmentId.isPresent() && id == segmentId.getAsLong();
         if (header == null) {
             at = 0;
         } else {
@@ -166,7 +169,7 @@ public final class LogReplay {
             }
         }
         long durableLength = lengthInNextHeader == null ? 0 : lengthInNextHeader;
-        durableLength = Math.max(durableLength, LogFormat.maxSyncedLengthAfter(bytes, at, isSegmentId));
+        durableLength = Math.max(durableLength, LogFormat.maxSyncedLengthAfter(bytes, at, segmentId.isPresent() ? isSegmentId : hasNumber));
         if (at < durableLength) {
             damage.add(
                     "log segment " + segment + " is damaged at byte " + at + " of " + durableLength + " synced bytes");

@@ -161,7 +161,7 @@ public final class SsTable {
     }
 
     boolean isMapped() {
-        return mapped != null && fitsInMemory;
+        return mapped != null;
     }
 
     /** A file's length and the CRC32C over it. */
@@ -230,10 +230,13 @@ public final class SsTable {
         }
     }
 
-    /** Returns the version of a key's cell, or null. Cheaper than {@link #get} for large values. */
+    /**
+     * Returns the version of a key's cell, or null. Cheaper than {@link #get} for large values. Meant for background
+     * work, and so not counted in {@link #lookups}.
+     */
     public @Nullable Version versionOf(Key key) throws IOException {
         try {
-            byte[] row = cellsForLookup().get(SsTableKey.of(key));
+            byte[] row = cells.get(SsTableKey.of(key));
             return row == null ? null : LargeCells.readVersion(row);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
