@@ -1,7 +1,6 @@
 package io.murmur.benchmarks.cost;
 
 import com.google.common.base.Verify;
-import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -29,11 +28,21 @@ final class BatchClient implements AutoCloseable {
 
     /** Starts the process with the client of the checkout {@code home}, or of this build if that is null. */
     BatchClient(@Nullable Path home, String seed) throws IOException {
-        String classPath = (home == null ? "" : home.resolve("cli/target/murmur-cli.jar") + File.pathSeparator)
-                + System.getProperty("java.class.path");
+        List<String> classPath = new ArrayList<>();
+        if (home != null) {
+            // The first of these jars that the build has refers to all its modules.
+            classPath.add(home.resolve("cli/target/murmur-cli.jar").toString());
+            classPath.add(home.resolve("node/target/murmur-node.jar").toString());
+        }
+        classPath.add(System.getProperty("java.class.path"));
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         process = new ProcessBuilder(
-                        java, "--enable-native-access=ALL-UNNAMED", "-cp", classPath, BatchClient.class.getName(), seed)
+                        java,
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-cp",
+                        String.join(File.pathSeparator, classPath),
+                        BatchClient.class.getName(),
+                        seed)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
@@ -46,10 +55,12 @@ final class BatchClient implements AutoCloseable {
         double before = all.cpuMicros();
         long start = System.nanoTime();
         process.outputWriter().append(time.toNanos() + "\n").flush();
-        String calls = process.inputReader().readLine();
-        if (calls == null) {
-            throw new IOException("the Java client of " + nodes.name() + " has failed; see its message above");
-        }
+        // Other lines are log messages.
+        String calls = process.inputReader()
+                .lines()
+                .filter(line -> line.matches("\\d+"))
+                .findFirst()
+                .orElseThrow(() -> new IOException("the Java client of " + nodes.name() + " has failed; see above"));
         return Sample.of(Long.parseLong(calls), System.nanoTime() - start, List.of(), all.cpuMicros() - before);
     }
 
@@ -68,7 +79,10 @@ final class BatchClient implements AutoCloseable {
         }
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         String line = in.readLine();
-        try (MurmurClient client = ClusterOptions.connect(List.of(arguments[0]))) {
+        try (MurmurClient client = MurmurClient.builder()
+                .seed(arguments[0])
+                .requestTimeout(Duration.ofSeconds(10))
+                .build()) {
             Cache<String, byte[]> cache = client.cache("default", Codec.string(), Codec.bytes());
             int next = 0;
             for (; line != null; line = in.readLine()) {

@@ -100,8 +100,10 @@ public final class ScansCommand extends Subcommand {
             for (ScanRow row : EnumSet.copyOf(rows)) {
                 boolean isRepeated = row == ScanRow.SCAN || row == ScanRow.BATCH;
                 measure(row, alternate(builds, isRepeated ? options.warmupTurns() : 0));
+                // The consumer runs in this process, whose client may be too new for the baseline.
+                boolean isFeed = row == ScanRow.FEED || row == ScanRow.FEED_KILL;
                 int turns = row == ScanRow.DBSIZE ? 1 : row == ScanRow.FEED_KILL ? nodes.size() : options.turns();
-                Map<String, Sample> samples = measure(row, alternate(builds, turns));
+                Map<String, Sample> samples = measure(row, alternate(isFeed ? List.of(current) : builds, turns));
                 samples.forEach((server, sample) -> {
                     page.row(
                             row.title,
