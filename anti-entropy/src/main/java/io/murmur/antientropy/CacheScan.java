@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheScan {
 
-    /** The time after which a scan visits no further partition. */
+    /** The time after which a scan that has left its first partition takes no further step. */
     static final Duration MAX_DURATION = Duration.ofMillis(50);
 
     private final SteppedScan steps;
@@ -76,16 +76,15 @@ final class CacheScan {
                 kind,
                 (from, limit, onPage) -> cells.scan(cache, slots, from, limit, onPage),
                 after,
-                isActive,
+                () -> {
+                    progress.isOutOfTime =
+                            progress.slot > endOfFirstPartition && clock.monotonicNanos() - endNanos >= 0;
+                    return !progress.isOutOfTime && isActive.getAsBoolean();
+                },
                 entry -> {
                     Key key = entry.key();
-                    if (key.slot() > progress.slot) {
-                        progress.slot = key.slot();
-                        progress.isOutOfTime =
-                                key.slot() > endOfFirstPartition && clock.monotonicNanos() - endNanos >= 0;
-                    }
-                    return !progress.isOutOfTime
-                            && (!key.cache().equals(cache) || !slots.contains(key.slot()) || visitor.test(entry));
+                    progress.slot = key.slot();
+                    return !key.cache().equals(cache) || !slots.contains(key.slot()) || visitor.test(entry);
                 },
                 result -> callback.accept(
                         progress.isOutOfTime ? new SteppedScan.Result.Completed() : result,

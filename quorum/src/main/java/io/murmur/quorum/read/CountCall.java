@@ -8,6 +8,6 @@ import org.jspecify.annotations.Nullable;
  * A request for the number of a cache's live keys in some slots.
  *
  * @param level the consistency level, or null for the cache's read level
- * @param deadlineNanos the deadline, on the monotonic clock
+ * @param deadlineNanos the deadline of the first query, on the monotonic clock; each further query has as much time
  */
 public record CountCall(String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {}

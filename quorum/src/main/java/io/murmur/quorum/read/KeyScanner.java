@@ -9,6 +9,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
+import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -47,10 +48,10 @@ public final class KeyScanner {
     /** Maximum number of consecutive queries for one page. */
     private static final int MAX_QUERIES = 3;
 
-    /** Maximum number of partitions that a listing queries at a time while each needs its own request. */
-    private static final int MAX_LISTED_BEFORE_V5 = 4;
-    /** The same for a count. Unlike listings, the counts of one command do not run concurrently. */
-    private static final int MAX_COUNTED_BEFORE_V5 = 16;
+    /** Maximum number of partitions in a query while each needs its own request. */
+    private static final int MAX_PARTITIONS_BEFORE_V5 = 16;
+    /** The same for a listing of a small slot range, since callers list up to 16 such ranges concurrently. */
+    private static final int MAX_PARTITIONS_OF_RANGE_BEFORE_V5 = 4;
 
     /** Maximum number of keys that one listing reads at a time. */
     private static final int MAX_CONCURRENT_READS = 128;
@@ -155,8 +156,11 @@ public final class KeyScanner {
         /** Lists the next {@code width} partitions. */
         void query(int width) {
             Ring ring = environment.ring().current();
-            List<Integer> partitions = ring.partitionsOf(
-                    rest, ring.version() < ClusterVersion.V5 ? Math.min(width, MAX_LISTED_BEFORE_V5) : width);
+            int maxBeforeV5 = rest.last() - rest.first() < Slots.COUNT / 16
+                    ? MAX_PARTITIONS_OF_RANGE_BEFORE_V5
+                    : MAX_PARTITIONS_BEFORE_V5;
+            List<Integer> partitions =
+                    ring.partitionsOf(rest, ring.version() < ClusterVersion.V5 ? Math.min(width, maxBeforeV5) : width);
             if (partitions.isEmpty()) {
                 removeAbsent(0);
                 return;
@@ -206,8 +210,9 @@ public final class KeyScanner {
 
                 @Override
                 void onFailure(Failure failure) {
-                    if (queries > 1 && failure instanceof Failure.StorageFailed) {
-                        // One damaged partition fails a whole request. The next page starts with a single partition.
+                    if (queries > 1
+                            && (failure instanceof Failure.StorageFailed || failure instanceof Failure.Unavailable)) {
+                        // One partition can fail a whole query. The next page starts with a single partition.
                         removeAbsent(0);
                     } else {
                         fail(failure);
@@ -298,6 +303,9 @@ public final class KeyScanner {
         /** The partitions that remain to be counted, in ascending order. */
         private final List<Integer> rest;
 
+        /** Applies to each query, because the first count of a large cache takes many. */
+        private final long timeoutNanos;
+
         private final List<Integer> counted = new ArrayList<>();
         private long keys;
 
@@ -306,6 +314,7 @@ public final class KeyScanner {
             this.cache = cache;
             this.level = level;
             this.callback = callback;
+            this.timeoutNanos = call.deadlineNanos() - context.now();
             // Replicas count whole partitions, so the caller lists those of which it needs only a part.
             Ring ring = environment.ring().current();
             SlotSet partial = ring.slotsOf(ring.partitionsOf(SlotSet.ALL.minus(call.slots()), ring.partitions()));
@@ -318,15 +327,16 @@ public final class KeyScanner {
                 return;
             }
             boolean isBeforeV5 = environment.ring().current().version() < ClusterVersion.V5;
-            List<Integer> next = isBeforeV5 ? rest.subList(0, Math.min(rest.size(), MAX_COUNTED_BEFORE_V5)) : rest;
+            List<Integer> next = isBeforeV5 ? rest.subList(0, Math.min(rest.size(), MAX_PARTITIONS_BEFORE_V5)) : rest;
             List<Integer> partitions = List.copyOf(next);
             next.clear();
             long wallMillis = environment.clock().wallMillis();
-            new PartitionQuery<SyncReply.KeysCounted>(context, cache, level, partitions, call.deadlineNanos()) {
+            long deadlineNanos = context.now() + timeoutNanos;
+            new PartitionQuery<SyncReply.KeysCounted>(context, cache, level, partitions, deadlineNanos) {
                 @Override
                 SyncRequest request(long id, long epoch, List<Integer> requested, int firstSlot, int lastSlot) {
                     return new SyncRequest.CountKeys(
-                            id, epoch, call.deadlineNanos(), requested, call.cache(), firstSlot, lastSlot, wallMillis);
+                            id, epoch, deadlineNanos, requested, call.cache(), firstSlot, lastSlot, wallMillis);
                 }
 
                 @Override

@@ -134,6 +134,23 @@ class KeyCountsAndPatternsTest {
     }
 
     @Test
+    void mergesNodesThatHaveDifferentPartitions() {
+        Ring ring = ring(64, A, B, C, new NodeId(4, 4), new NodeId(5, 5));
+        Cluster cluster = new Cluster(Mutant.NONE, ring);
+        List<Key> keys = new ArrayList<>();
+        for (int partition = 0; partition < 64; partition += 3) {
+            Key key = Key.inSlot(CACHE, KeyKind.ENTRY, ring.firstSlot(partition), "");
+            List<NodeId> owners = new ArrayList<>(ring.owners(partition));
+            owners.remove(keys.size() % 3);
+            cluster.put(key, owners.toArray(NodeId[]::new));
+            keys.add(key);
+        }
+
+        assertThat(cluster.listAll(64)).isEqualTo(keys);
+        assertThat(cluster.count()).isEqualTo(keys.size());
+    }
+
+    @Test
     void listsOnePartitionIfItFillsThePage() {
         Cluster cluster = new Cluster(Mutant.NONE);
         cluster.fill(200);
@@ -174,16 +191,16 @@ class KeyCountsAndPatternsTest {
     @Test
     void continuesWhereSlowReplicaStopped() {
         Cluster cluster = withSlowReplica(Mutant.NONE);
-        assertThat(cluster.listAll(64)).hasSize(8);
-        assertThat(cluster.count()).isEqualTo(8);
-        assertThat(cluster.takeRequestCount("CountKeys")).isGreaterThan(3);
+        assertThat(cluster.listAll(64)).hasSize(60);
+        assertThat(cluster.count()).isEqualTo(60);
+        assertThat(cluster.takeRequestCount("CountKeys")).isBetween(4L, 30L);
 
-        assertThat(withSlowReplica(Mutant.SKIP_UNSCANNED_PARTITIONS).listAll(64)).hasSizeLessThan(8);
+        assertThat(withSlowReplica(Mutant.SKIP_UNSCANNED_PARTITIONS).listAll(64)).hasSizeLessThan(60);
     }
 
     private static Cluster withSlowReplica(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, ring(1024));
-        cluster.fill(8);
+        cluster.fill(60);
         List.of(A, B, C).forEach(node -> cluster.world.slowDisk(node, 200));
         return cluster;
     }
@@ -219,10 +236,14 @@ class KeyCountsAndPatternsTest {
     }
 
     private static Ring ring(int partitions) {
+        return ring(partitions, A, B, C);
+    }
+
+    private static Ring ring(int partitions, NodeId... nodes) {
         return RingPlanner.first(
                 partitions,
                 3,
-                Stream.of(A, B, C)
+                Stream.of(nodes)
                         .map(id -> new Member(id, "n" + id.low(), "host", 7000, "region", "zone", 1))
                         .toList());
     }
@@ -254,7 +275,7 @@ class KeyCountsAndPatternsTest {
                     WorldSettings.DEFAULT,
                     MurmurProcess.with(mutant, SimulationProfile.HINTS_ALONE),
                     Transcript.to(transcript::add));
-            List.of(A, B, C).forEach(node -> world.addNode(node, "n" + node.low()));
+            ring.members().forEach(member -> world.addNode(member.id(), member.name()));
             world.publish(ring);
             client = world.addClient(new NodeId(9, 9), "client", (from, reply) -> replies.add(reply));
             world.startAll();
