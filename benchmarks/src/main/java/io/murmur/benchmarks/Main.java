@@ -4,6 +4,7 @@ import io.murmur.benchmarks.collections.CollectionsCommand;
 import io.murmur.benchmarks.cost.CostCommand;
 import io.murmur.benchmarks.cost.ScansCommand;
 import io.murmur.benchmarks.cost.TransactionsCommand;
+import io.murmur.benchmarks.disk.DiskCommand;
 import io.murmur.benchmarks.failover.FailoverCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
 import io.murmur.benchmarks.jmh.JmhCommand;
@@ -11,6 +12,7 @@ import io.murmur.benchmarks.memory.MemoryCommand;
 import io.murmur.benchmarks.near.NearCommand;
 import io.murmur.benchmarks.peers.CacheableCommand;
 import io.murmur.benchmarks.peers.PeersCommand;
+import io.murmur.benchmarks.peers.ScaleCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -29,6 +31,8 @@ import picocli.CommandLine.Command;
             NearCommand.class,
             FailoverCommand.class,
             MemoryCommand.class,
+            DiskCommand.class,
+            ScaleCommand.class,
             HitRatioCommand.class,
             JmhCommand.class
         })

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -88,22 +89,35 @@ record CassandraServers(CommitLog commitLog) implements Servers {
 
     @Override
     public Running start(Path folder, int basePort) throws IOException, InterruptedException {
-        Path jdk = Jdk.ofVersion(JDK).orElseThrow();
         return PeerProcesses.start(
                 folder,
                 PeerProcesses.loopback(basePort + CLIENTS_OFFSET),
                 "Cassandra " + SERVER.version("cassandra-all") + " on JDK " + JDK + ", three nodes, commit log "
                         + commitLog.settings.replace('\n', ' ') + ", heap of 2 GB each",
-                (server, directory) -> command(jdk, server, directory, basePort));
+                (server, directory) -> command(server, PeerProcesses.NODES, directory, basePort, List.of()));
     }
 
-    private List<String> command(Path jdk, int server, Path directory, int basePort) throws IOException {
+    /** Starts a single node under a memory limit. It keeps any data that is in the directory. */
+    Running startOne(Path folder, int basePort, MemoryLimit limit) throws IOException, InterruptedException {
+        List<String> heap =
+                List.of("-Xms" + limit.heapBytes(), "-Xmx" + limit.heapBytes(), "-XX:G1HeapRegionSize=2m");
+        return PeerProcesses.start(
+                folder,
+                PeerProcesses.loopback(basePort + CLIENTS_OFFSET).subList(0, 1),
+                "Cassandra " + SERVER.version("cassandra-all") + " on JDK " + JDK + ", "
+                        + commitLog.settings.replace('\n', ' '),
+                (server, directory) -> limit.wrap(command(server, 1, directory, basePort, heap)));
+    }
+
+    private List<String> command(int server, int nodes, Path directory, int basePort, List<String> jvmFlags)
+            throws IOException {
+        Path jdk = Jdk.ofVersion(JDK).orElseThrow();
         Path settings = Files.writeString(directory.resolve("cassandra.yaml"), settings(server, directory, basePort));
         Path logging = Files.writeString(directory.resolve("logback.xml"), resource("cassandra-logback.xml"));
         Path inlining = directory.resolve("hotspot_compiler");
         try (ZipFile jar = new ZipFile(SERVER.jar("cassandra-all").toFile());
                 InputStream hints = jar.getInputStream(jar.getEntry("META-INF/hotspot_compiler"))) {
-            Files.copy(hints, inlining);
+            Files.copy(hints, inlining, StandardCopyOption.REPLACE_EXISTING);
         }
         List<String> command = new ArrayList<>();
         command.add(jdk.resolve("bin").resolve("java").toString());
@@ -111,6 +125,7 @@ record CassandraServers(CommitLog commitLog) implements Servers {
                 .lines()
                 .filter(line -> line.startsWith("-"))
                 .forEach(command::add);
+        command.addAll(jvmFlags);
         command.addAll(List.of(
                 "-javaagent:" + SERVER.jar("jamm"),
                 "-XX:CompileCommandFile=" + inlining,
@@ -121,7 +136,7 @@ record CassandraServers(CommitLog commitLog) implements Servers {
                 "-cp",
                 SERVER.classPath(),
                 PACKAGE + "server.CassandraServer",
-                String.valueOf(PeerProcesses.NODES)));
+                String.valueOf(nodes)));
         return command;
     }
 

@@ -32,6 +32,14 @@ final class ClientProcess implements AutoCloseable {
 
     /** Receives the start and the end of the measurement window. */
     interface Window {
+        Window IGNORED = new Window() {
+            @Override
+            public void onStart() {}
+
+            @Override
+            public void onEnd() {}
+        };
+
         void onStart() throws IOException;
 
         void onEnd() throws IOException;

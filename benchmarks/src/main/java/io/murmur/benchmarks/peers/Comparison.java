@@ -129,7 +129,7 @@ final class Comparison {
         String failures = "";
         for (int attempt = 0; attempt < FILL_ATTEMPTS; attempt++) {
             JsonNode reply = side.client.execute(
-                    "fill " + data.settings() + " inFlight=" + FILL_IN_FLIGHT, FILL_TIMEOUT, new Unmeasured());
+                    "fill " + data.settings() + " inFlight=" + FILL_IN_FLIGHT, FILL_TIMEOUT, Window.IGNORED);
             boolean isFull = reply.path("errors").asLong() == 0;
             progress.accept(String.format(
                     Locale.ROOT,
@@ -154,7 +154,7 @@ final class Comparison {
         side.client.execute(
                 mixed.runCommand(0, settings.firstWarmupSeconds, 1),
                 DRAIN_TIMEOUT.plusSeconds(settings.firstWarmupSeconds),
-                new Unmeasured());
+                Window.IGNORED);
     }
 
     private PeerMeasurement turn(int round, Side side, LoadSpec load, int number)
@@ -169,14 +169,6 @@ final class Comparison {
             return new PeerMeasurement(
                     round, side.contender.name(), load, number, reply, measured.used(), usage.residentBytes());
         }
-    }
-
-    private record Unmeasured() implements Window {
-        @Override
-        public void onStart() {}
-
-        @Override
-        public void onEnd() {}
     }
 
     /** Records the servers' resource usage during the measurement window. */

@@ -70,10 +70,35 @@ final class MurmurServers implements Servers {
         LocalCluster cluster = new LocalCluster(folder, basePort, NODES, NODES, flags, List.of());
         cluster.checkPorts();
         cluster.prepareFolder();
+        return start(cluster, "Murmur, three nodes with one shard each, durability fsync");
+    }
+
+    /** Starts a single node under a memory limit. It keeps any data that is in the directory. */
+    static Running startOne(Path folder, int basePort, MemoryLimit limit) throws IOException, InterruptedException {
+        LocalCluster.Hosts limited = new LocalCluster.Hosts() {
+            @Override
+            public String address(int node) {
+                return "127.0.0.1";
+            }
+
+            @Override
+            public List<String> run(int node, List<String> command) {
+                return limit.wrap(command);
+            }
+        };
+        // Cassandra has the same timeouts.
+        List<String> flags = List.of("--set", "timeouts.read=10s", "--set", "timeouts.write=10s");
+        LocalCluster cluster =
+                new LocalCluster(folder, basePort, 1, 1, flags, List.of("-Xmx" + limit.heapBytes()), limited);
+        cluster.checkPorts();
+        return start(cluster, "Murmur, durability fsync");
+    }
+
+    private static Running start(LocalCluster cluster, String version) throws IOException, InterruptedException {
         cluster.startFounders();
-        Nodes nodes = new Nodes(cluster);
+        Nodes nodes = new Nodes(cluster, version);
         try {
-            for (int node = 0; node < NODES; node++) {
+            for (int node = 0; node < cluster.size(); node++) {
                 cluster.awaitReady(node);
             }
         } catch (IOException | InterruptedException e) {
@@ -83,10 +108,10 @@ final class MurmurServers implements Servers {
         return nodes;
     }
 
-    private record Nodes(LocalCluster cluster) implements Running {
+    private record Nodes(LocalCluster cluster, String version) implements Running {
 
-        private static <T> List<T> each(IntFunction<T> of) {
-            return IntStream.range(0, NODES).mapToObj(of).toList();
+        private <T> List<T> each(IntFunction<T> of) {
+            return IntStream.range(0, cluster.size()).mapToObj(of).toList();
         }
 
         @Override
@@ -101,11 +126,6 @@ final class MurmurServers implements Servers {
 
         List<String> respAddresses() {
             return each(node -> "127.0.0.1:" + cluster.respPort(node));
-        }
-
-        @Override
-        public String version() {
-            return "Murmur, three nodes with one shard each, durability fsync";
         }
 
         @Override

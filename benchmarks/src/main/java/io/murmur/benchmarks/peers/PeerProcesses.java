@@ -39,16 +39,16 @@ final class PeerProcesses implements Servers.Running {
         this.version = version;
     }
 
-    /** Starts the servers one by one, and waits until the cluster has formed. */
+    /** Starts a server for each address, one by one, and waits until the cluster has formed. */
     static PeerProcesses start(Path folder, List<String> addresses, String version, Command command)
             throws IOException, InterruptedException {
         PeerProcesses started = new PeerProcesses(folder.toAbsolutePath(), addresses, version);
         try {
-            for (int server = 0; server < NODES; server++) {
+            for (int server = 0; server < addresses.size(); server++) {
                 started.start(server, command);
                 started.await(server, "started");
             }
-            for (int server = 0; server < NODES; server++) {
+            for (int server = 0; server < addresses.size(); server++) {
                 started.await(server, "ready");
             }
         } catch (IOException | InterruptedException e) {
