@@ -152,7 +152,7 @@ public final class LogReplay {
         int at = LogFormat.HEADER_BYTES;
         LogFormat.Header header = LogFormat.headerOf(bytes, segment);
         // A reused file gets its name only after its new header is durable. A bad header thus means damage, or a new
-        // file without records. Records with any salt tell these cases apart, but could be forged.
+        // file without records. Records with any salt distinguish these cases, but could be forged.
         LongPredicate hasNumber = id -> LogFormat.hasNumber(id, segment);
         OptionalLong segmentId =
                 header == null ? LogFormat.idOfFirstRecord(bytes, hasNumber) : OptionalLong.of(header.segmentId());

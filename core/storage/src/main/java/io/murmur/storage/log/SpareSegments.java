@@ -38,7 +38,7 @@ final class SpareSegments {
         }
     }
 
-    /** Returns whether the disk has so much free space that no write or flush can miss that of the spares. */
+    /** Returns whether the disk has enough free space that no write or flush needs the space of the spares. */
     private boolean hasSpace(long freeBytes) {
         return freeBytes - space.requiredBytes(DiskSpace.Use.GROWTH) >= maxBytes;
     }
