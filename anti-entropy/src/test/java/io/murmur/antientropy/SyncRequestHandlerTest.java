@@ -143,7 +143,12 @@ class SyncRequestHandlerTest {
                     },
                     new PeerCalls(0, rings, new Random(1)),
                     new RepairStorage(
-                            storage, purging, purging.rebuild(), (cache, slot) -> null, new FakePromises(), observer -> {}),
+                            storage,
+                            purging,
+                            purging.rebuild(),
+                            (cache, slot) -> null,
+                            new FakePromises(),
+                            observer -> {}),
                     node -> true,
                     new Random(1),
                     rings),
@@ -432,7 +437,18 @@ class SyncRequestHandlerTest {
         long epoch = ring.ownershipEpoch(partition);
 
         SyncReply.HeadsReply reply = headsOf(new SyncRequest.Heads(
-                1, epoch, Long.MAX_VALUE, List.of(partition), cache, firstSlot, lastSlot, null, 10, 0, null, KeyKind.SCRIPT));
+                1,
+                epoch,
+                Long.MAX_VALUE,
+                List.of(partition),
+                cache,
+                firstSlot,
+                lastSlot,
+                null,
+                10,
+                0,
+                null,
+                KeyKind.SCRIPT));
 
         assertThat(reply.heads()).extracting(SyncReply.Head::key).containsExactly(script);
         assertThat(storage.limits).hasSize(2);

@@ -42,9 +42,10 @@ final class ConnectionOptions {
     /** Creates a client. The startup timeout is at least the given request timeout. */
     MurmurClient client(Duration timeout) throws IOException {
         WireCredentials.Password user = login.login();
-        
-        MurmurClient.Builder builder =
-                MurmurClient.builder().clientName("murmur-cli").startTimeout(Comparators.max(MIN_START_TIMEOUT, timeout));
+
+        MurmurClient.Builder builder = MurmurClient.builder()
+                .clientName("murmur-cli")
+                .startTimeout(Comparators.max(MIN_START_TIMEOUT, timeout));
         nodes.forEach(builder::seed);
         logIn(builder, user);
         return builder.build();

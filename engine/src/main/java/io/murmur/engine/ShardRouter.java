@@ -233,9 +233,8 @@ final class ShardRouter {
 
     /** Passes a peer's request to each shard that has some of its partitions. */
     void serve(NodeId from, SyncRequest request) {
-        List<Integer> partitions = request instanceof SyncRequest.KeysRequest keys
-                ? keys.partitions()
-                : List.of(request.partition());
+        List<Integer> partitions =
+                request instanceof SyncRequest.KeysRequest keys ? keys.partitions() : List.of(request.partition());
         for (EngineShard shard : shards) {
             if (partitions.stream().anyMatch(partition -> partition % shards.size() == shard.index())) {
                 shard.loop().run(() -> shard.sync().receive(from, request));

@@ -65,7 +65,9 @@ class LargeStringsTest {
 
     /** Compares without printing megabytes. */
     private void assertHolds(String key, String expected) throws IOException {
-        assertThat(reader.execute("GET", key).equals('"' + expected + '"')).as(key).isTrue();
+        assertThat(reader.execute("GET", key).equals('"' + expected + '"'))
+                .as(key)
+                .isTrue();
     }
 
     @Test
@@ -111,10 +113,13 @@ class LargeStringsTest {
         }
         cache.put("flat", "value");
 
-        assertThat(cache.get("k1").orElseThrow().equals("\0".repeat(3_000_000) + "k1")).isTrue();
-        Map<String, String> all = cache.getAll(List.of("k1", "k2", "flat", "k3", "absent", "k4")).succeeded();
+        assertThat(cache.get("k1").orElseThrow().equals("\0".repeat(3_000_000) + "k1"))
+                .isTrue();
+        Map<String, String> all =
+                cache.getAll(List.of("k1", "k2", "flat", "k3", "absent", "k4")).succeeded();
         assertThat(all.keySet()).containsExactlyInAnyOrder("k1", "k2", "flat", "k3", "k4");
-        keys.forEach(key -> assertThat(Objects.requireNonNull(all.get(key)).substring(3_000_000)).isEqualTo(key));
+        keys.forEach(key -> assertThat(Objects.requireNonNull(all.get(key)).substring(3_000_000))
+                .isEqualTo(key));
     }
 
     @Test

@@ -72,16 +72,18 @@ final class LargeValueLoads {
         return switch (row) {
             case ZINCRBY -> members.timed(1, "ZINCRBY", key, RANDOM, "member:" + RANDOM);
             case SADD -> newMembers.timed(1, "SADD", key, "joined:" + RANDOM);
-            case QUEUE -> members.repeat(2, redis -> {
-                redis.rpush(key, value);
-                Verify.verify(value.equals(redis.lpop(key)), "LPOP did not return a job");
-            });
+            case QUEUE ->
+                members.repeat(2, redis -> {
+                    redis.rpush(key, value);
+                    Verify.verify(value.equals(redis.lpop(key)), "LPOP did not return a job");
+                });
             case XADD -> members.timed(1, "XADD", key, "MAXLEN", "~", "" + STREAM_ENTRIES, "*", "job", value);
-            case SETBIT -> members.repeat(1, redis -> {
-                // redis-benchmark pads numbers with zeros, which an offset must not have.
-                ThreadLocalRandom random = ThreadLocalRandom.current();
-                redis.setbit(key, random.nextInt(BITS), random.nextBoolean());
-            });
+            case SETBIT ->
+                members.repeat(1, redis -> {
+                    // redis-benchmark pads numbers with zeros, which an offset must not have.
+                    ThreadLocalRandom random = ThreadLocalRandom.current();
+                    redis.setbit(key, random.nextInt(BITS), random.nextBoolean());
+                });
             default -> throw new IllegalArgumentException("the row " + row + " has no large value");
         };
     }

@@ -182,7 +182,8 @@ public final class ScansCommand extends Subcommand {
                         return first;
                     }
                     int victim = kills++ % nodes.size();
-                    List<ProcessHandle> survivors = new ArrayList<>(Server.of(name, nodes).processes());
+                    List<ProcessHandle> survivors =
+                            new ArrayList<>(Server.of(name, nodes).processes());
                     survivors.remove(victim);
                     Sample again = time(new Server(name, List.of(), survivors), () -> {
                         nodes.kill(victim);

@@ -59,10 +59,16 @@ public final class DiskCommand extends Subcommand {
     @Option(names = "--value-bytes", defaultValue = "200", description = "value size (default: ${DEFAULT-VALUE})")
     private int valueBytes;
 
-    @Option(names = "--pipeline", defaultValue = "16", description = "commands per pipeline (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--pipeline",
+            defaultValue = "16",
+            description = "commands per pipeline (default: ${DEFAULT-VALUE})")
     private int pipeline;
 
-    @Option(names = "--reads", defaultValue = "1000000", description = "reads after the load (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--reads",
+            defaultValue = "1000000",
+            description = "reads after the load (default: ${DEFAULT-VALUE})")
     private int reads;
 
     @Option(names = "--baseline", paramLabel = "FOLDER", description = "another built checkout of Murmur to measure")
@@ -85,7 +91,8 @@ public final class DiskCommand extends Subcommand {
         ClusterOptions.checkBaseline(baseline);
         // Latency is not measured, and may be high on a busy machine.
         cluster.addDefaults("timeouts.write=30s", "timeouts.read=30s");
-        Results page = new Results(out(), "Bytes written to disk", String.join(" ", arguments()), cluster.description());
+        Results page =
+                new Results(out(), "Bytes written to disk", String.join(" ", arguments()), cluster.description());
         Map<String, Run> runs = new LinkedHashMap<>();
         Run own = measure(cluster.start());
         runs.put("Murmur", own);
@@ -95,7 +102,11 @@ public final class DiskCommand extends Subcommand {
         }
         report(page, runs);
         page.write(results.folder(), "disk");
-        return base == null || own.loaded().written() <= MAX_RATIO_TO_BASELINE * base.loaded().written() ? 0 : 1;
+        return base == null
+                        || own.loaded().written()
+                                <= MAX_RATIO_TO_BASELINE * base.loaded().written()
+                ? 0
+                : 1;
     }
 
     private Run measure(LocalCluster started) throws IOException, InterruptedException {
@@ -106,7 +117,8 @@ public final class DiskCommand extends Subcommand {
             NodeUsage loaded = NodeUsage.whenIdle(nodes, cluster.data());
             send(nodes, workload.mix(0), reads);
             return new Run(
-                    loaded.since(empty), NodeUsage.whenIdle(nodes, cluster.data()).since(empty));
+                    loaded.since(empty),
+                    NodeUsage.whenIdle(nodes, cluster.data()).since(empty));
         }
     }
 

@@ -39,7 +39,8 @@ record NodeUsage(
         for (int node = 0; node < nodes.size(); node++) {
             ProcessHandle process = nodes.process(node).toHandle();
             written += Counters.ofIo(process, "write_bytes");
-            cpuSeconds += process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
+            cpuSeconds +=
+                    process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
             peakResident += ProcessMemory.peakResidentBytes(process);
         }
         int count = nodes.size();
@@ -70,7 +71,9 @@ record NodeUsage(
         if (!device.startsWith("/dev") || !Files.exists(device)) {
             return 0;
         }
-        Path stat = Path.of("/sys/class/block").resolve(device.toRealPath().getFileName()).resolve("stat");
+        Path stat = Path.of("/sys/class/block")
+                .resolve(device.toRealPath().getFileName())
+                .resolve("stat");
         return SECTOR_BYTES * Double.parseDouble(Files.readString(stat).strip().split(" +", -1)[WRITTEN_SECTORS_FIELD]);
     }
 

@@ -99,8 +99,7 @@ record CassandraServers(CommitLog commitLog) implements Servers {
 
     /** Starts a single node under a memory limit. It keeps any data that is in the directory. */
     Running startOne(Path folder, int basePort, MemoryLimit limit) throws IOException, InterruptedException {
-        List<String> heap =
-                List.of("-Xms" + limit.heapBytes(), "-Xmx" + limit.heapBytes(), "-XX:G1HeapRegionSize=2m");
+        List<String> heap = List.of("-Xms" + limit.heapBytes(), "-Xmx" + limit.heapBytes(), "-XX:G1HeapRegionSize=2m");
         return PeerProcesses.start(
                 folder,
                 PeerProcesses.loopback(basePort + CLIENTS_OFFSET).subList(0, 1),

@@ -143,10 +143,14 @@ public final class ScaleCommand extends Subcommand {
                         folder.resolve("client.log"))) {
             versions.add(node.version());
             ProcessHandle process = node.processes().getFirst();
-            JsonNode load = client.execute("fill " + dataSet.settings() + " inFlight=" + inFlight, TIMEOUT, Window.IGNORED);
+            JsonNode load =
+                    client.execute("fill " + dataSet.settings() + " inFlight=" + inFlight, TIMEOUT, Window.IGNORED);
             record(server, "loading: writes/s", rate(load));
             record(server, "loading: p99, ms", p99Millis(load, "writeMicros"));
-            record(server, "loading: bytes written per byte", Counters.ofIo(process, "write_bytes") / dataSet.keys() / valueBytes);
+            record(
+                    server,
+                    "loading: bytes written per byte",
+                    Counters.ofIo(process, "write_bytes") / dataSet.keys() / valueBytes);
             long failures = failures(load);
             for (Distribution distribution : Distribution.values()) {
                 String name = distribution == Distribution.ZIPF ? "Zipf reads" : "uniform reads";
@@ -175,7 +179,10 @@ public final class ScaleCommand extends Subcommand {
         if (load.reads() < 1) {
             record(server, name + ": p99 of writes, ms", p99Millis(reply, "writeMicros"));
         }
-        record(server, name + ": KB read per request", disk.readBytes() / 1e3 / Math.max(1, reply.path("operations").asLong()));
+        record(
+                server,
+                name + ": KB read per request",
+                disk.readBytes() / 1e3 / Math.max(1, reply.path("operations").asLong()));
         record(server, name + ": MB/s written", disk.writtenBytes() / 1e6 / seconds);
         return failures(reply);
     }

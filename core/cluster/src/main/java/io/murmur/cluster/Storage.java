@@ -76,7 +76,8 @@ public interface Storage {
      *
      * @param slots at least one slot of this shard, and none of another
      */
-    default void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+    default void scanCache(
+            String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         scan(slots.first(), slots.last(), after, limit, callback);
     }
 

@@ -78,7 +78,8 @@ class LogRecyclingTest {
 
     @ParameterizedTest
     @CsvSource({"true,false", "false,true", "true,true"})
-    void detectsCorruptionOfReusedFileWithoutReplayingOldContent(boolean inHeader, boolean inRecord) throws IOException {
+    void detectsCorruptionOfReusedFileWithoutReplayingOldContent(boolean inHeader, boolean inRecord)
+            throws IOException {
         writeUntilSpare();
         int spares = spares().size();
         while (spares().size() == spares) {

@@ -154,8 +154,9 @@ public final class CallLimits {
         Failure rejection = switch (value.kind().group()) {
             case STRING, PLACEHOLDER, FLAT_COLLECTION -> rejection(value);
             case ROOT ->
-                new Failure.BadRequest("the raw value of a stream, or of a large collection or string, lacks its elements;"
-                        + " copy the key with COPY, or with DUMP and RESTORE");
+                new Failure.BadRequest(
+                        "the raw value of a stream, or of a large collection or string, lacks its elements;"
+                                + " copy the key with COPY, or with DUMP and RESTORE");
             case INTERNAL -> new Failure.BadRequest("only nodes may write a value of kind " + value.kind());
         };
         return rejection == null ? rejection(timeToLiveMillis) : rejection;

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param defaultTtl the cache's default TTL, or null if it has none
  * @param tags the tags of the request
  */
-public record ClientOperation(AtomicOperation operation, @Nullable Duration defaultTtl, List<TagGeneration> tags)
+public record ClientOperation(
+        AtomicOperation operation, @Nullable Duration defaultTtl, List<TagGeneration> tags)
         implements UpdateFunction<ClientOperation.OperationOutcome> {
 
     /** Maximum length of a {@code long} in decimal, including the sign. */

@@ -10,4 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param level the consistency level, or null for the cache's read level
  * @param deadlineNanos the deadline of the first query, on the monotonic clock; each further query has as much time
  */
-public record CountCall(String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {}
+public record CountCall(
+        String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {}

@@ -17,7 +17,8 @@ public sealed interface KeysOutcome {
      * @param rest the slots that remain to be listed; empty if this is the last page
      * @param last the key to resume after, or null to start at the first of these slots
      */
-    record ListedKeys(List<Key> live, SlotSet rest, @Nullable Key last) implements KeysOutcome {
+    record ListedKeys(
+            List<Key> live, SlotSet rest, @Nullable Key last) implements KeysOutcome {
 
         /** Returns the keys of this page whose bytes start with {@code prefix}. */
         public List<Key> startingWith(byte[] prefix) {

@@ -54,8 +54,8 @@ final class KeyLocks {
     private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * LEASE_SWEEPS;
 
     /** The limit for a proposer that has already lost conflicts for this long, which shows that the nodes are slow. */
-    private static final long MAX_REQUESTED_RESERVATION_NANOS = Duration.ofSeconds(4).toNanos();
-
+    private static final long MAX_REQUESTED_RESERVATION_NANOS =
+            Duration.ofSeconds(4).toNanos();
 
     private static final int MAX_PAST_LOCKING = 1 << 10;
 
@@ -222,7 +222,8 @@ final class KeyLocks {
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
         Lock lock = locks.isEmpty() ? null : locks.get(request.key());
         if (priorityOf(request) != null && request.deadlineNanos() - arrivedNanos > 0) {
-            Entry entry = new Entry(locks.computeIfAbsent(request.key(), Lock::new), null, from, request, arrivedNanos, reply);
+            Entry entry = new Entry(
+                    locks.computeIfAbsent(request.key(), Lock::new), null, from, request, arrivedNanos, reply);
             enqueueByAge(entry);
             if (entry.lock.isHeldBy(entry)) {
                 reserve(entry);
@@ -241,7 +242,8 @@ final class KeyLocks {
         }
         if (!mustWait(lock, request)) {
             // The proposer has got its majority elsewhere, and would not use a reservation.
-            lock.queue.forEach(it -> it.mayReserve &= !(it.priority != null && it.isReservationOf(from) && it.endsWith(request)));
+            lock.queue.forEach(
+                    it -> it.mayReserve &= !(it.priority != null && it.isReservationOf(from) && it.endsWith(request)));
             server.serve(from, request, arrivedNanos, answer -> reply.accept(asQueued(request, answer)));
             return;
         }
@@ -521,9 +523,13 @@ final class KeyLocks {
         long nanos = Math.clamp(now() - holder.sinceNanos, MIN_RESERVATION_NANOS, MAX_RESERVATION_NANOS);
         if (holder.priority != null) {
             holder.lock.observe(holder.ballot());
-            long lostNanos = Duration.ofMillis(holder.ballot().wallMillis() - holder.priority.wallMillis()).toNanos();
+            long lostNanos = Duration.ofMillis(holder.ballot().wallMillis() - holder.priority.wallMillis())
+                    .toNanos();
             long remainingNanos = holder.request.deadlineNanos() - now();
-            nanos = Math.clamp(Math.min(nanos + lostNanos, remainingNanos), MIN_RESERVATION_NANOS, MAX_REQUESTED_RESERVATION_NANOS);
+            nanos = Math.clamp(
+                    Math.min(nanos + lostNanos, remainingNanos),
+                    MIN_RESERVATION_NANOS,
+                    MAX_REQUESTED_RESERVATION_NANOS);
         }
         environment.timers().after(Duration.ofNanos(nanos), () -> remove(holder));
         Predicate<Entry> isOfNode = entry -> entry.isReservationOf(holder.from);
@@ -542,7 +548,8 @@ final class KeyLocks {
                 .filter(entry -> entry.request instanceof PeerRequest.Accept && !mustWait(lock, entry.request))
                 .toList();
         lock.queue.removeAll(preempted);
-        preempted.forEach(entry -> server.serve(entry.from, entry.request, now(), answer -> entry.reply.accept(asQueued(entry.request, answer))));
+        preempted.forEach(entry -> server.serve(
+                entry.from, entry.request, now(), answer -> entry.reply.accept(asQueued(entry.request, answer))));
     }
 
     private void scheduleSweep() {

@@ -244,7 +244,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     /** Returns the delay that is normal for one transaction's turn. Splitting for it would add to an overload. */
     private Duration maxSharedDelay() {
-        return Duration.ofNanos(Math.max(TICK.toNanos() / 2, ROUND_TRIPS * context.times().smoothedRoundTripNanos()));
+        return Duration.ofNanos(
+                Math.max(TICK.toNanos() / 2, ROUND_TRIPS * context.times().smoothedRoundTripNanos()));
     }
 
     /** Frees the requests of a group or a sender, which may not need the lock or function that delays them. */

@@ -74,7 +74,8 @@ class MergedKeyListingTest {
 
     @Test
     void listsKeyHeldByOneReplica() {
-        assertThat(merge(lastPage(live("a", 1)), lastPage(live("b", 1))).live(NOW)).containsExactly(key("a"), key("b"));
+        assertThat(merge(lastPage(live("a", 1)), lastPage(live("b", 1))).live(NOW))
+                .containsExactly(key("a"), key("b"));
     }
 
     @Test
@@ -127,8 +128,7 @@ class MergedKeyListingTest {
 
     @Test
     void changedKeysIncludeDeletedAndExpired() {
-        MergedKeyListing merged =
-                merge(lastPage(live("a", 1), until("b", 2, 0)), lastPage(until("c", 1, NOW)));
+        MergedKeyListing merged = merge(lastPage(live("a", 1), until("b", 2, 0)), lastPage(until("c", 1, NOW)));
 
         assertThat(merged.changed("sessions", 0)).containsExactly(key("a"), key("b"), key("c"));
     }
@@ -139,11 +139,8 @@ class MergedKeyListingTest {
         HeadsReply after = clearedPage(cleared);
         HeadsReply evicted = clearedPage(new Version(NOW << 16, NodeId.GREATEST));
 
-        assertThat(merge(after).changed("sessions", NOW))
-                .containsExactly(MARK);
-        assertThat(merge(after).changed("sessions", NOW + 1))
-                .isEmpty();
-        assertThat(merge(evicted).changed("sessions", NOW))
-                .isEmpty();
+        assertThat(merge(after).changed("sessions", NOW)).containsExactly(MARK);
+        assertThat(merge(after).changed("sessions", NOW + 1)).isEmpty();
+        assertThat(merge(evicted).changed("sessions", NOW)).isEmpty();
     }
 }

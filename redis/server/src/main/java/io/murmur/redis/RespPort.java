@@ -199,7 +199,10 @@ public final class RespPort implements RespServer.Host {
                 .put(CommandFamily.GENERIC, new WaitCommand(this::countReplicasWithVersion))
                 .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
                 .put(CommandFamily.SCRIPT, scripts)
-                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, node.profile().limits().maxFlatBytes()))
+                .put(
+                        CommandFamily.STREAM,
+                        new StreamCommands(
+                                keys, waiters, node.profile().limits().maxFlatBytes()))
                 .putAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()))
                 .build();
     }

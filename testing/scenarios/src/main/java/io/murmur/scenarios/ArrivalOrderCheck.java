@@ -129,8 +129,7 @@ final class ArrivalOrderCheck implements Storage {
     }
 
     @Override
-    public void scanCache(
-            String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
+    public void scanCache(String cache, SlotSet slots, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
         storage.scanCache(cache, slots, after, limit, callback);
     }
 }

@@ -938,9 +938,11 @@ enum Mutant {
     SKIP_UNSCANNED_PARTITIONS("KeyCountsAndPatternsTest#continuesWhereSlowReplicaStopped") {
         @Override
         Message mutateSentMessage(Message message) {
-            return withClears(message, cleared -> Stream.concat(cleared.stream(), Stream.generate(Optional::<Version>empty))
-                    .limit(Slots.COUNT)
-                    .toList());
+            return withClears(
+                    message,
+                    cleared -> Stream.concat(cleared.stream(), Stream.generate(Optional::<Version>empty))
+                            .limit(Slots.COUNT)
+                            .toList());
         }
     },
 
@@ -3206,7 +3208,8 @@ enum Mutant {
                         prepare.key(),
                         prepare.ballot(),
                         prepare.since(),
-                        prepare.operations(), prepare.priority());
+                        prepare.operations(),
+                        prepare.priority());
             case PeerRequest.Accept accept ->
                 new PeerRequest.Accept(
                         accept.id(),

@@ -195,7 +195,8 @@ class KeyCountsAndPatternsTest {
         assertThat(cluster.count()).isEqualTo(60);
         assertThat(cluster.takeRequestCount("CountKeys")).isBetween(4L, 30L);
 
-        assertThat(withSlowReplica(Mutant.SKIP_UNSCANNED_PARTITIONS).listAll(64)).hasSizeLessThan(60);
+        assertThat(withSlowReplica(Mutant.SKIP_UNSCANNED_PARTITIONS).listAll(64))
+                .hasSizeLessThan(60);
     }
 
     private static Cluster withSlowReplica(Mutant mutant) {

@@ -31,11 +31,13 @@ class LogVersionTest {
         world.startAll();
 
         world.runInProcess(
-                NODE, process -> ((MurmurProcess) process).engine().store().shard(0).promise(1, outcome -> {}));
+                NODE,
+                process -> ((MurmurProcess) process).engine().store().shard(0).promise(1, outcome -> {}));
         world.run(Duration.ofSeconds(1));
 
         SimulatedDisk disk = world.disk(NODE);
-        ByteBuffer segment = ByteBuffer.wrap(DiskFiles.readAll(disk, disk.list("log").getLast()));
+        ByteBuffer segment =
+                ByteBuffer.wrap(DiskFiles.readAll(disk, disk.list("log").getLast()));
         assertThat(segment.getInt(SALT_OFFSET) != 0).isEqualTo(version == ClusterVersion.V5);
     }
 }

@@ -82,7 +82,12 @@ final class PagedCluster {
     }
 
     private PagedCluster(
-            long seed, Mutant mutant, int regions, CacheSettings cache, boolean isRecoverable, UnaryOperator<Ring> first) {
+            long seed,
+            Mutant mutant,
+            int regions,
+            CacheSettings cache,
+            boolean isRecoverable,
+            UnaryOperator<Ring> first) {
         List<Member> members = IntStream.range(0, 3 * regions)
                 .mapToObj(n ->
                         new Member(new NodeId(1, n + 1), "node" + n, "host" + n, 7000, "region" + n / 3, "zone", 1))
@@ -279,7 +284,8 @@ final class PagedCluster {
                 now,
                 now + TIMEOUT.toNanos(),
                 null,
-                (cell, millis) -> new UpdateFunction.Update.Put<>(encode(cell, operation.pages(key), edit), Cell.NEVER, true),
+                (cell, millis) ->
+                        new UpdateFunction.Update.Put<>(encode(cell, operation.pages(key), edit), Cell.NEVER, true),
                 callback);
     }
 

@@ -66,8 +66,8 @@ class PagedStringRulesTest {
         return cluster.change(
                 writer(cluster),
                 KEY,
-                pages -> (cell, now) ->
-                        new UpdateFunction.Update.Put<>(Objects.requireNonNull(pages.upload(content)), Cell.NEVER, true));
+                pages -> (cell, now) -> new UpdateFunction.Update.Put<>(
+                        Objects.requireNonNull(pages.upload(content)), Cell.NEVER, true));
     }
 
     @ParameterizedTest
@@ -87,9 +87,14 @@ class PagedStringRulesTest {
     void stringWithTagsStaysFlat(Mutant mutant) {
         PagedCluster cluster = new PagedCluster(mutant, 1, ClusterScenario.CACHE);
         ClientReply.Changed record = (ClientReply.Changed) call(
- cluster, deadline -> new ClientRequest.AcquireTag(0, 0, deadline, KEY.cache(), "tag", TTL_MILLIS, null));
-        List<TagGeneration> tags = List.of(new TagGeneration("tag", TagRecord.generation(Objects.requireNonNull(record.value()))));
-        call(cluster, deadline -> new ClientRequest.Put(0, 0, deadline, KEY, FLAT, TTL_MILLIS, null, false, false, null, tags));
+                cluster,
+                deadline -> new ClientRequest.AcquireTag(0, 0, deadline, KEY.cache(), "tag", TTL_MILLIS, null));
+        List<TagGeneration> tags =
+                List.of(new TagGeneration("tag", TagRecord.generation(Objects.requireNonNull(record.value()))));
+        call(
+                cluster,
+                deadline ->
+                        new ClientRequest.Put(0, 0, deadline, KEY, FLAT, TTL_MILLIS, null, false, false, null, tags));
 
         assertThat(write(cluster, 0, 500)).isEqualTo(mutant != Mutant.NONE);
         ClientReply.Value read = (ClientReply.Value)
@@ -118,8 +123,12 @@ class PagedStringRulesTest {
         AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(content), FLAT, 0);
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThat(call(cluster, deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, KEY, operation, false, retry)))
-                    .isInstanceOfSatisfying(ClientReply.Changed.class, changed -> assertThat(changed.applied()).isTrue());
+            assertThat(call(
+                            cluster,
+                            deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, KEY, operation, false, retry)))
+                    .isInstanceOfSatisfying(
+                            ClientReply.Changed.class,
+                            changed -> assertThat(changed.applied()).isTrue());
         }
         assertThat(cluster.root(writer(cluster), KEY).value()).isEqualTo(FLAT);
     }

@@ -164,7 +164,7 @@ final class PeerCodec {
                         CellCodec.readVersion(in),
                         FieldCodec.readOptionalVersion(in),
                         FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, header::readOperation),
- type == PREPARE ? null : CellCodec.readVersion(in));
+                        type == PREPARE ? null : CellCodec.readVersion(in));
             case ACCEPT, CONDITIONAL_ACCEPT ->
                 new PeerRequest.Accept(
                         id,

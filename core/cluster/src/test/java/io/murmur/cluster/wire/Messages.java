@@ -420,7 +420,9 @@ final class Messages {
                                 keys(),
                                 versions(),
                                 versions().injectNull(0.5),
-                                namedOrigins().list().ofMaxSize(3), versions().injectNull(0.5)).as(PeerRequest.Prepare::new));
+                                namedOrigins().list().ofMaxSize(3),
+                                versions().injectNull(0.5))
+                        .as(PeerRequest.Prepare::new));
         kinds.put(
                 PeerRequest.Accept.class,
                 Combinators.combine(

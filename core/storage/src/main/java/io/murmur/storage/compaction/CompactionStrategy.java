@@ -97,7 +97,9 @@ public final class CompactionStrategy {
     public void startIfSearchedOften() {
         List<SsTable> live = tables.tables();
         List<Long> numbers = live.stream().map(SsTable::number).toList();
-        if (!running.get() && !numbers.equals(lastSearchedOften) && tiers(live).stream().anyMatch(CompactionStrategy::isDue)) {
+        if (!running.get()
+                && !numbers.equals(lastSearchedOften)
+                && tiers(live).stream().anyMatch(CompactionStrategy::isDue)) {
             lastSearchedOften = numbers;
             startIfNeeded();
         }
@@ -173,7 +175,8 @@ public final class CompactionStrategy {
             while (fileBytes(inputs) > spareBytes) {
                 inputs = inputs.subList(0, inputs.size() - 1);
             }
-            if (inputs.size() >= minInputs(tier.getFirst().stats()) && (isDue(tier) || garbage.isWorthMerging(inputs))) {
+            if (inputs.size() >= minInputs(tier.getFirst().stats())
+                    && (isDue(tier) || garbage.isWorthMerging(inputs))) {
                 return inputs;
             }
         }

@@ -149,7 +149,8 @@ public final class Garbage {
         try {
             double garbageBytes = 0;
             for (SsTable table : inputs) {
-                garbageBytes += estimate(table, inputs).share() * table.stats().sample().totalBytes();
+                garbageBytes +=
+                        estimate(table, inputs).share() * table.stats().sample().totalBytes();
             }
             return garbageBytes >= MIN_TABLE_SHARE * totalBytes(inputs);
         } finally {

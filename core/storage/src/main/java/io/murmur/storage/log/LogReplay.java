@@ -169,7 +169,9 @@ public final class LogReplay {
             }
         }
         long durableLength = lengthInNextHeader == null ? 0 : lengthInNextHeader;
-        durableLength = Math.max(durableLength, LogFormat.maxSyncedLengthAfter(bytes, at, segmentId.isPresent() ? isSegmentId : hasNumber));
+        durableLength = Math.max(
+                durableLength,
+                LogFormat.maxSyncedLengthAfter(bytes, at, segmentId.isPresent() ? isSegmentId : hasNumber));
         if (at < durableLength) {
             damage.add(
                     "log segment " + segment + " is damaged at byte " + at + " of " + durableLength + " synced bytes");

@@ -352,7 +352,8 @@ public final class SsTableSet {
     }
 
     private void onTablesChanged() {
-        long bytes = tables.stream().mapToLong(table -> table.stats().fileBytes()).sum();
+        long bytes =
+                tables.stream().mapToLong(table -> table.stats().fileBytes()).sum();
         boolean fitsInMemory = bytes <= disk.cacheBytes();
         tables.forEach(table -> table.setFitsInMemory(fitsInMemory));
         counters.updateTables(tables.size(), bytes);

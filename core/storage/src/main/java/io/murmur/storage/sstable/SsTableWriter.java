@@ -76,8 +76,7 @@ public final class SsTableWriter {
         this.image = SsTableImage.create(disk, temporary(SsTable.fileOf(number)));
         DB.TreeMapMaker<byte[], byte[]> maker =
                 image.db().treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY);
-        this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker)
-                .createFromSink();
+        this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker).createFromSink();
     }
 
     private static String temporary(String name) {

@@ -96,7 +96,8 @@ class SsTableTest {
     @Test
     void lookupOfMediumValueDoesNotLoadItsNeighbours(@TempDir Path folder) throws IOException {
         int valueBytes = 8_000;
-        Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[valueBytes]));
+        Cell cell =
+                new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, TypedValue.string(new byte[valueBytes]));
         try (FileDisk disk = FileDisk.open(folder)) {
             SsTableWriter writer =
                     new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(90, 90L * valueBytes, valueBytes));

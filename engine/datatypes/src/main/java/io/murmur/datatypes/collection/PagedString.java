@@ -63,7 +63,8 @@ final class PagedString {
     /** Creates a string of zeros. */
     static PagedString create(int length, PageContext pages) {
         Root root = Root.create(Kind.PAGED_STRING, 1, pages);
-        PagedString string = new PagedString(root, 0, PAGES_PER_BLOCK * pages.shape().pageBytes());
+        PagedString string =
+                new PagedString(root, 0, PAGES_PER_BLOCK * pages.shape().pageBytes());
         string.setLength(length);
         return string;
     }
@@ -88,7 +89,10 @@ final class PagedString {
 
     void setLength(int newLength) {
         length = newLength;
-        root.setHeader(ByteBuffer.allocate(2 * Integer.BYTES).putInt(length).putInt(blockBytes).array());
+        root.setHeader(ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(length)
+                .putInt(blockBytes)
+                .array());
     }
 
     /** Returns the approximate size of the entries that this copy has added. */

@@ -200,7 +200,8 @@ public final class StringValue implements StoredCollection {
 
     @Override
     public @Nullable Snapshot snapshot() {
-        TypedValue source = paged == null || changeCount > 0 ? null : paged.root().source();
+        TypedValue source =
+                paged == null || changeCount > 0 ? null : paged.root().source();
         return source == null ? null : new Snapshot(source, 0);
     }
 

@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PagedStringReplies {
 
-    
-
     private final PageStore store;
     private final Caches caches;
     private final Executor loop;
@@ -54,7 +52,8 @@ public final class PagedStringReplies {
     public static boolean hasRoot(ClientReply reply) {
         return reply instanceof ClientReply.One one
                 ? isRoot(one.result())
-                : reply instanceof ClientReply.Many many && many.results().stream().anyMatch(PagedStringReplies::isRoot);
+                : reply instanceof ClientReply.Many many
+                        && many.results().stream().anyMatch(PagedStringReplies::isRoot);
     }
 
     private static boolean isRoot(ClientReply.Result result) {
@@ -73,7 +72,10 @@ public final class PagedStringReplies {
     public static ClientReply withRootsAs(TypedValue substitute, ClientReply reply) {
         UnaryOperator<ClientReply.Result> replace = result -> isRoot(result) ? withValue(result, substitute) : result;
         return reply instanceof ClientReply.Many many
-                ? new ClientReply.Many(many.id(), many.epoch(), many.results().stream().map(replace).toList())
+                ? new ClientReply.Many(
+                        many.id(),
+                        many.epoch(),
+                        many.results().stream().map(replace).toList())
                 : withResult((ClientReply.One) reply, replace.apply(((ClientReply.One) reply).result()));
     }
 
@@ -123,7 +125,10 @@ public final class PagedStringReplies {
 
     /** Reads the strings from an index on, one after another, as long as they fit into the reply. */
     private void readFrom(ClientRequest.GetAll request, List<ClientReply.Result> results, int first, Runnable onDone) {
-        int index = IntStream.range(first, results.size()).filter(i -> isRoot(results.get(i))).findFirst().orElse(-1);
+        int index = IntStream.range(first, results.size())
+                .filter(i -> isRoot(results.get(i)))
+                .findFirst()
+                .orElse(-1);
         if (index < 0) {
             onDone.run();
             return;
@@ -135,10 +140,15 @@ public final class PagedStringReplies {
             // Later roots do not count, so that one value always fits.
             usedBytes += value == null || (i > index && value.isPagedString()) ? 0 : value.length();
         }
-        read(request.keys().get(index), request.deadlineNanos(), root, Limits.VALUE_CEILING_BYTES - usedBytes, result -> {
-            results.set(index, result);
-            loop.execute(() -> readFrom(request, results, index + 1, onDone));
-        });
+        read(
+                request.keys().get(index),
+                request.deadlineNanos(),
+                root,
+                Limits.VALUE_CEILING_BYTES - usedBytes,
+                result -> {
+                    results.set(index, result);
+                    loop.execute(() -> readFrom(request, results, index + 1, onDone));
+                });
     }
 
     /** Reads the string of a root. If its pages have been deleted, the result has the key's current value. */
@@ -212,7 +222,8 @@ public final class PagedStringReplies {
                 new OnWholeString(comparison, operation.pages(request.key())),
                 outcome -> callback.accept(
                         switch (outcome) {
-                            case CasOutcome.Done<OperationOutcome> done -> done.result().result(done.version());
+                            case CasOutcome.Done<OperationOutcome> done ->
+                                done.result().result(done.version());
                             case CasOutcome.Failed<OperationOutcome> failed -> new ClientReply.Failed(failed.failure());
                         }));
     }
@@ -223,7 +234,8 @@ public final class PagedStringReplies {
 
         @Override
         public Update<OperationOutcome> apply(Cell.@Nullable Live current, long wallMillis) {
-            return operation.apply(current == null ? null : current.withValue(flatten(current.value(), pages)), wallMillis);
+            return operation.apply(
+                    current == null ? null : current.withValue(flatten(current.value(), pages)), wallMillis);
         }
 
         @Override

@@ -50,7 +50,9 @@ public record Fallback(@Nullable TypedValue value, long expiresAtMillis, String 
             return earlier;
         }
         return replaced instanceof Cell.Live live
-                        && (live.value().isString() ? keepsString : live.value().isCollection() || live.value().isPaged())
+                        && (live.value().isString()
+                                ? keepsString
+                                : live.value().isCollection() || live.value().isPaged())
                         && live.value().length() <= MAX_VALUE_BYTES
                 ? new Fallback(live.value(), live.expiresAtMillis(), quorum.id(), 0)
                 : new Fallback(null, Cell.NEVER, quorum.id(), 0);
@@ -58,7 +60,9 @@ public record Fallback(@Nullable TypedValue value, long expiresAtMillis, String 
 
     /** Returns whether a cell has a flat string to which no root could return. */
     static boolean isOversizedString(Cell cell) {
-        return cell instanceof Cell.Live live && live.value().isString() && live.value().length() > MAX_VALUE_BYTES;
+        return cell instanceof Cell.Live live
+                && live.value().isString()
+                && live.value().length() > MAX_VALUE_BYTES;
     }
 
     private static Fallback decode(WireReader in) {

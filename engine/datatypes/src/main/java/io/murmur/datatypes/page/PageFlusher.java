@@ -50,7 +50,8 @@ final class PageFlusher {
             return;
         }
         Target target = new Target(key, root.id(), serial);
-        newestRoots.merge(target, root, (known, added) -> added.nextPageNumber() < known.nextPageNumber() ? known : added);
+        newestRoots.merge(
+                target, root, (known, added) -> added.nextPageNumber() < known.nextPageNumber() ? known : added);
         store.cluster().loopOf(key).execute(() -> {
             StoredRoot newest = newestRoots.remove(target);
             if (newest != null) {

@@ -197,8 +197,10 @@ final class RootAdmission {
                 // A restored string would have lost its tags.
                 boolean keepsString = isString && !operation.hasTags(next.key);
                 if (isString && operation.hasCreated(id) && Fallback.isOversizedString(replaced)) {
-                    throw new PageException(new Failure.BadRequest("the string '" + next.key + "' is too large to be"
-                            + " converted to pages while a region is unreachable; retry later, or replace it with SET"));
+                    throw new PageException(
+                            new Failure.BadRequest(
+                                    "the string '" + next.key + "' is too large to be"
+                                            + " converted to pages while a region is unreachable; retry later, or replace it with SET"));
                 }
                 fallback = Fallback.replacing(replaced, keepsString, quorum).restamped(root, regional);
             }
@@ -229,7 +231,10 @@ final class RootAdmission {
                 List<InlinePage> backlog = pending.stream()
                         .filter(page -> page.name().number() < firstNew)
                         .toList();
-                work.add(isInTransaction ? writeWhileLocked(previous, InlinePage.toPages(backlog)) : () -> flush(previous, backlog));
+                work.add(
+                        isInTransaction
+                                ? writeWhileLocked(previous, InlinePage.toPages(backlog))
+                                : () -> flush(previous, backlog));
             } else if (addedBytes > store.settings().maxInlineBytes() && !staysInline) {
                 operation.pinned().reserveForWrite(addedBytes);
                 List<Page> pages = InlinePage.toPages(pending);

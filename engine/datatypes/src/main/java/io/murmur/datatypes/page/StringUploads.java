@@ -34,7 +34,10 @@ final class StringUploads {
         throw new RunResult.Restart(() -> operation
                         .newRequests()
                         .beginUpload(key, level)
-                        .thenCompose(id -> write(key, level, new StringPages(content, operation.store().shape(), id)))
+                        .thenCompose(id -> write(
+                                key,
+                                level,
+                                new StringPages(content, operation.store().shape(), id)))
                         .thenAccept(uploaded -> roots.put(content, uploaded)))
                 .toException();
     }

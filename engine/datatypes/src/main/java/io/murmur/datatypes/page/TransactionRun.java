@@ -112,7 +112,8 @@ public final class TransactionRun {
             undo.putIfAbsent(key, before);
         }
         Cell.Live live = Cell.visible(cell, wallMillis);
-        boolean canHaveTags = live != null && !live.value().isCollection() && !live.value().isPaged();
+        boolean canHaveTags =
+                live != null && !live.value().isCollection() && !live.value().isPaged();
         set(key, new Usage(before.read, cell, before.keepsTags && keepsTags && canHaveTags));
     }
 

@@ -73,7 +73,8 @@ final class Patch {
                 bytes += Slice.TYPICAL_BYTES;
             }
         }
-        encoded = new Encoded(in.collection(), in.rangeFrom(start), in.references().size() > earlierReferences);
+        encoded = new Encoded(
+                in.collection(), in.rangeFrom(start), in.references().size() > earlierReferences);
     }
 
     private List<Piece> pieces() {

@@ -27,7 +27,8 @@ public record TreeShape(
 
     /** Returns a shape that converts collections above another size. */
     public TreeShape withFlatBytes(int bytes) {
-        return new TreeShape(bytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren, flatStringBytes);
+        return new TreeShape(
+                bytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren, flatStringBytes);
     }
 
     /** Returns a shape in which no change converts a string to pages. */

@@ -68,8 +68,9 @@ final class StringValueTest {
 
     @Test
     void batchesOfPagesMakeUpTheString() {
-        byte[] whole = Bytes.concat(
-                IntStream.range(0, 40).mapToObj(i -> content(random.nextInt(100_000))).toArray(byte[][]::new));
+        byte[] whole = Bytes.concat(IntStream.range(0, 40)
+                .mapToObj(i -> content(random.nextInt(100_000)))
+                .toArray(byte[][]::new));
         StringPages pages = new StringPages(whole, TreeShape.DEFAULT, ID);
         while (pages.hasNext()) {
             pages.next().forEach(stored::add);

@@ -215,10 +215,10 @@ class PageLimitsTest {
             throw new UnsupportedOperationException();
         }
 
-    @Override
-    public boolean wasIsolatedSince(long nanos) {
-        return false;
-    }
+        @Override
+        public boolean wasIsolatedSince(long nanos) {
+            return false;
+        }
 
         @Override
         public boolean isFull(Key key) {

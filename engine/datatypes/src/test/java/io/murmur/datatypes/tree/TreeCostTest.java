@@ -82,7 +82,8 @@ class TreeCostTest {
         List<byte @Nullable []> values = new ArrayList<>();
         Runnable lookups = () -> {
             values.clear();
-            keys.forEach(key -> values.add(Root.decode(root, fixture.disk()).tree(0).get(key)));
+            keys.forEach(
+                    key -> values.add(Root.decode(root, fixture.disk()).tree(0).get(key)));
         };
         assertThat(allocatedBytes(lookups) / keys.size()).isLessThan(20_000);
         assertThat(values).containsExactlyElementsOf(keys);

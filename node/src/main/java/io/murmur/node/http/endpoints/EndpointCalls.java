@@ -26,7 +26,8 @@ final class EndpointCalls {
     static CompletableFuture<List<ClientReply.Result>> call(NodeView node, LongFunction<ClientRequest> request) {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         long now = node.clock().monotonicNanos();
-        node.engine().callWithWholeStrings(request.apply(now + TIMEOUT.toNanos()), now, node.httpLoop(), reply::complete);
+        node.engine()
+                .callWithWholeStrings(request.apply(now + TIMEOUT.toNanos()), now, node.httpLoop(), reply::complete);
         return reply.thenApplyAsync(
                 received -> received instanceof ClientReply.Many many
                         ? many.results()

@@ -69,8 +69,7 @@ final class StagedListings {
             byte @Nullable [] pattern,
             Consumer<KeyPage> callback) {
         Supplier<KeyPage> page = environment.startRead(
-                call,
-                (part, onPage) -> environment.cluster().list(part, slots, after, limit, pattern, onPage));
+                call, (part, onPage) -> environment.cluster().list(part, slots, after, limit, pattern, onPage));
         pending.add(() -> {
             KeyPage stored = page.get();
             Key last = stored.last();

@@ -49,7 +49,7 @@ final class CommandBatch {
 
     private static final Reply ABANDONED =
             Reply.error("TIMEOUT the client disconnected, or the node was cut off, while the command was waiting;"
- + " the command had no effect");
+                    + " the command had no effect");
 
     private record Member(ResolvedCommand command, PendingCommand pending, CommandCall call) {}
 
@@ -134,7 +134,8 @@ final class CommandBatch {
         }
         // The cluster would treat the commands as new, although their client may have written newer data since.
         if (nanoTime.getAsLong() - createdNanos > Requester.MIN_CLIENT_TIMEOUT_NANOS
-                && (!session.connection().isClientConnected() || session.connection().mayHaveMissedDisconnect(createdNanos))) {
+                && (!session.connection().isClientConnected()
+                        || session.connection().mayHaveMissedDisconnect(createdNanos))) {
             complete(Collections.nCopies(members.size(), ABANDONED));
             return;
         }

@@ -27,7 +27,17 @@ final class CommandResolver {
 
     /** The commands whose values may be too large for a cell. */
     private static final Set<String> STRING_WRITES = Set.of(
-            "set", "setnx", "setex", "psetex", "getset", "mset", "msetnx", "msetex", "append", "setrange", "restore",
+            "set",
+            "setnx",
+            "setex",
+            "psetex",
+            "getset",
+            "mset",
+            "msetnx",
+            "msetex",
+            "append",
+            "setrange",
+            "restore",
             "restore-asking");
 
     private final RespServer server;

@@ -179,7 +179,8 @@ final class QueuedReply {
         if (part instanceof Reply.Bulk bulk) {
             writer.writePart(bulk.bytes(), !current.parts().hasNext());
         } else {
-            open.push(Objects.requireNonNull(ReplyWriter.elementsOf(part, protocol)).iterator());
+            open.push(Objects.requireNonNull(ReplyWriter.elementsOf(part, protocol))
+                    .iterator());
         }
     }
 }

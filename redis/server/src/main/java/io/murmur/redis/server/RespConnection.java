@@ -400,7 +400,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private boolean mayWrite(ResolvedCommand next) {
-        return !next.command().isReadOnly() || next.command().isScript() || session.transaction().isOpen();
+        return !next.command().isReadOnly()
+                || next.command().isScript()
+                || session.transaction().isOpen();
     }
 
     /** Returns whether the client has disconnected during a long wait of the command that is about to start. */

@@ -133,10 +133,10 @@ public final class RespServer implements Clients {
         /** Returns the setting {@code timeouts.write}. */
         long writeTimeoutNanos();
 
-    /** Returns whether this node was cut off from most peers after a time on the monotonic clock. */
+        /** Returns whether this node was cut off from most peers after a time on the monotonic clock. */
         default boolean wasIsolatedSince(long nanos) {
- return false;
- }
+            return false;
+        }
 
         /** Returns whether a client that connects from this address is given the nodes' external addresses. */
         default boolean isExternalClient(SocketAddress client) {

@@ -78,7 +78,8 @@ class CommandBatcherTest {
             .build());
     private final Statistics statistics = new Statistics(commands);
     private final StubHost host = new StubHost(keyspace);
-    private final RespConnection connection = new RespServer(host,
+    private final RespConnection connection = new RespServer(
+                    host,
                     commands,
                     statistics,
                     null,

@@ -233,7 +233,8 @@ public final class BitCommands implements CommandGroup {
                 continue;
             }
             int to = from + Math.ceilDiv(length, Long.BYTES) * Long.BYTES;
-            byte[] part = operation.apply(sources.stream().map(each -> each.read(from, to)).toList());
+            byte[] part = operation.apply(
+                    sources.stream().map(each -> each.read(from, to)).toList());
             result.write(from, part.length == length ? part : Arrays.copyOf(part, length));
             if (result.addedBytes() > Keyspace.MAX_VALUE_BYTES) {
                 throw new CommandException("ERR the result of BITOP needs more than " + (Keyspace.MAX_VALUE_BYTES >> 20)

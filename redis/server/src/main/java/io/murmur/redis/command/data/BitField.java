@@ -123,7 +123,9 @@ record BitField(long offset, int bits, boolean signed) {
      */
     static Reply execute(List<Operation> operations, StringValue string, int maxBytes) {
         if (operations.size() > 1) {
-            string.prefetch(operations.stream().mapToInt(each -> each.field().firstByte()).toArray());
+            string.prefetch(operations.stream()
+                    .mapToInt(each -> each.field().firstByte())
+                    .toArray());
         }
         operations.stream()
                 .filter(operation -> !(operation instanceof Operation.Get))

@@ -122,8 +122,9 @@ final class BoundedIncrement {
      */
     UpdateFunction<Reply> updateFunction(Expiry defaultExpiry) {
         return (current, now) -> {
-            BigDecimal previous =
-                    current == null ? BigDecimal.ZERO : finite(number(StringUpdates.flatBytes(current), "value"), "value");
+            BigDecimal previous = current == null
+                    ? BigDecimal.ZERO
+                    : finite(number(StringUpdates.flatBytes(current), "value"), "value");
             BigDecimal sum = LongDouble.rounded(previous.add(delta));
             BigDecimal next = sum.max(lowerBound).min(upperBound);
             if (next.compareTo(sum) != 0 && !saturates) {

@@ -145,8 +145,7 @@ public final class DumpCommands implements CommandGroup {
             byte[] payload = request.argument(3);
             boolean isString = payload.length > 0 && payload[0] == STRING_TYPE;
             TypedValue value = RdbValueConverter.fromRedis(
-                    DumpPayload.read(
-                            payload, isString ? (int) Keyspace.MAX_VALUE_BYTES : MAX_DECODED_BYTES),
+                    DumpPayload.read(payload, isString ? (int) Keyspace.MAX_VALUE_BYTES : MAX_DECODED_BYTES),
                     keyspace.pages(call, request.argument(1)));
             Expiry expiry = millis == 0
                     ? Expiry.of(call.cache())

@@ -114,8 +114,7 @@ public final class ScanCommands implements CommandGroup {
         scan(call, KeyScanCursor.parseTagged(call.request().argument(1)), SlotSet.ALL, KeyScanCursor::tagged);
     }
 
-    private void scan(
-            CommandCall call, KeyScanCursor from, SlotSet slots, Function<KeyScanCursor, String> formatter) {
+    private void scan(CommandCall call, KeyScanCursor from, SlotSet slots, Function<KeyScanCursor, String> formatter) {
         CommandRequest request = call.request();
         KeyScanCursor cursor = from;
         Scan scan = new Scan(call, slots, formatter);
@@ -362,8 +361,8 @@ public final class ScanCommands implements CommandGroup {
     /** Picks a key of a page, or of the rest of the slot in which the page ends. */
     private void replyWithRandomKey(CommandCall call, KeyPage page) {
         List<Key> keys = new ArrayList<>(page.keys());
-        Runnable pick = () -> call.reply(
-                new Reply.Bulk(keys.get(call.random(random).nextInt(keys.size())).bytes()));
+        Runnable pick = () -> call.reply(new Reply.Bulk(
+                keys.get(call.random(random).nextInt(keys.size())).bytes()));
         Key last = page.last();
         if (last == null) {
             pick.run();

@@ -292,7 +292,8 @@ public final class StringCommands implements CommandGroup {
                         ? in.millis()
                         : ClientRequest.TTL_NONE;
         if (lifetime != null && timeToLive == ClientRequest.TTL_NONE) {
-            UpdateFunction<Reply> set = StringUpdates.set(key(call), value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL);
+            UpdateFunction<Reply> set =
+                    StringUpdates.set(key(call), value, lifetime, Condition.ALWAYS, Reply.OK, Reply.NIL);
             update(call, (current, now) -> withoutTags(set.apply(current, now)));
         } else {
             keyspace.put(call, call.request().argument(1), value, timeToLive, () -> call.reply(Reply.OK));
@@ -307,7 +308,9 @@ public final class StringCommands implements CommandGroup {
 
     private void setIfAbsent(CommandCall call) {
         byte[] value = value(call.request().argument(2));
-        update(call, StringUpdates.set(key(call), value, defaultExpiry(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
+        update(
+                call,
+                StringUpdates.set(key(call), value, defaultExpiry(call), Condition.IF_ABSENT, Reply.ONE, Reply.ZERO));
     }
 
     private Command.Handler setWithExpiry(ExpiryOption expiry) {
@@ -489,7 +492,9 @@ public final class StringCommands implements CommandGroup {
             if (!found.stream().allMatch(StringUpdates::isStringOrAbsent)) {
                 throw new CommandException("ERR The specified keys must contain string values");
             }
-            check(!CommonSubsequence.isTooLarge(length(found.get(0)), length(found.get(1))), CommonSubsequence.TOO_LONG);
+            check(
+                    !CommonSubsequence.isTooLarge(length(found.get(0)), length(found.get(1))),
+                    CommonSubsequence.TOO_LONG);
             byte[] first = key(call).bytes(found.get(0));
             byte[] second = new StringKey(keyspace, call, request.argument(2)).bytes(found.get(1));
             CommonSubsequence common = CommonSubsequence.of(first, second);
@@ -507,7 +512,11 @@ public final class StringCommands implements CommandGroup {
     // ---- digests, conditional deletes, MSETEX and INCREX
 
     private void digest(CommandCall call) {
-        read(call, found -> found == null ? Reply.NIL : new Reply.Bulk(StringDigests.of(key(call).bytes(found))));
+        read(
+                call,
+                found -> found == null
+                        ? Reply.NIL
+                        : new Reply.Bulk(StringDigests.of(key(call).bytes(found))));
     }
 
     private void deleteIf(CommandCall call) {
@@ -562,7 +571,8 @@ public final class StringCommands implements CommandGroup {
         keyspace.transact(call, keys, staged -> {
             List<Cell.Live> found = new ArrayList<>();
             staged.getAll(call, keys, found::addAll);
-            List<StringKey> targets = keys.stream().map(key -> new StringKey(staged, call, key)).toList();
+            List<StringKey> targets =
+                    keys.stream().map(key -> new StringKey(staged, call, key)).toList();
             for (int i = 0; i < keys.size(); i++) {
                 if (!options.condition().isMetBy(found.get(i), targets.get(i))) {
                     return Reply.ZERO;

@@ -219,7 +219,8 @@ public final class CommandLine {
             assertThat(parts.getLast()).isNotInstanceOf(Reply.Failed.class);
         }
         if (parts.getFirst() instanceof Reply.Bulk) {
-            byte[] whole = Bytes.concat(parts.stream().map(part -> ((Reply.Bulk) part).bytes()).toArray(byte[][]::new));
+            byte[] whole = Bytes.concat(
+                    parts.stream().map(part -> ((Reply.Bulk) part).bytes()).toArray(byte[][]::new));
             assertThat(whole.length).isEqualTo(streamed.size());
             return quoted(whole);
         }

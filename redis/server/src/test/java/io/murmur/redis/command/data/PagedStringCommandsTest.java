@@ -125,11 +125,12 @@ class PagedStringCommandsTest {
     void longReplyIsReadWhileItIsSent() {
         run("SETBIT s " + LAST_BIT + " 1");
         assertThat(redis.send(CommandRequest.of("GET", "s")))
-                .isInstanceOfSatisfying(Reply.Streamed.class, reply -> assertThat(reply.size()).isEqualTo(512 << 20));
+                .isInstanceOfSatisfying(
+                        Reply.Streamed.class, reply -> assertThat(reply.size()).isEqualTo(512 << 20));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"DIGEST s", "DUMP s",  "EVAL \"return redis.call('GET', 's')\" 0"})
+    @ValueSource(strings = {"DIGEST s", "DUMP s", "EVAL \"return redis.call('GET', 's')\" 0"})
     void commandThatNeedsTheWholeStringInMemoryHasALimit(String command) {
         run("SETBIT s " + LAST_BIT + " 1");
         assertThat(run(command)).startsWith("(error)").contains("64 MiB");
@@ -140,8 +141,17 @@ class PagedStringCommandsTest {
         String text = fill("paged", 100_000);
         run("SET flat " + text);
         for (String command : List.of(
-                "TYPE #", "OBJECT ENCODING #", "DIGEST #", "INCR #", "INCRBYFLOAT # 1", "PFADD # a", "LLEN #",
-                "BITCOUNT #", "DUMP #", "DELEX # IFNE " + text, "DELIFEQ # " + text)) {
+                "TYPE #",
+                "OBJECT ENCODING #",
+                "DIGEST #",
+                "INCR #",
+                "INCRBYFLOAT # 1",
+                "PFADD # a",
+                "LLEN #",
+                "BITCOUNT #",
+                "DUMP #",
+                "DELEX # IFNE " + text,
+                "DELIFEQ # " + text)) {
             assertThat(run(command.replace("#", "paged"))).isEqualTo(run(command.replace("#", "flat")));
         }
     }
