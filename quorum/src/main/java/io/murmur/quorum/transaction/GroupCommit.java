@@ -48,7 +48,8 @@ final class GroupCommit {
         }
         Transaction group = groups.get(replicas);
         if (group != null && group.calls().size() >= MAX_REQUESTS) {
-            groups.remove(replicas).start();
+            groups.remove(replicas);
+            group.start();
             group = null;
         }
         if (group != null) {

@@ -517,7 +517,7 @@ public final class Ring {
         int slot = slots.first();
         while (slot < Slots.COUNT && found.size() < limit) {
             found.add(partitionOf(slot));
-            slot = slots.next(firstSlot(found.getLast() + 1));
+            slot = slots.next(firstSlot(found.get(found.size() - 1) + 1));
         }
         return found;
     }
