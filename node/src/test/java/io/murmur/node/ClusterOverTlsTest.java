@@ -189,6 +189,7 @@ class ClusterOverTlsTest {
         try (MurmurClient client = cluster.client()) {
             Cache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
+            Await.until("the client has logged in to all nodes", () -> client.connectedNodeCount() == 3);
 
             files.writeUsers(entry.replace("[read, write]", "[read]"));
             cluster.reloadSecurityFiles();
