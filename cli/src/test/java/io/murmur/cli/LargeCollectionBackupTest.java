@@ -323,7 +323,7 @@ class LargeCollectionBackupTest {
             redis.run("ZADD zset " + i % 7 + " " + element(i));
             redis.run("XADD stream * field " + element(i));
             redis.run("APPEND string " + element(i));
-            redis.run("SETBIT bitmap " + i * 4_000_000L + " 1");
+            redis.run("SETBIT bitmap " + i * 2_000_000L + " 1");
         }
         redis.run("XGROUP CREATE stream group" + first + " 0");
         redis.run("XREADGROUP GROUP group" + first + " worker COUNT 3 STREAMS stream >");
