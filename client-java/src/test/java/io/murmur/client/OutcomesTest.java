@@ -334,7 +334,7 @@ class OutcomesTest {
         MurmurException seen = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
 
         assertThat(seen).isInstanceOf(expectedType).hasMessageStartingWith(failure.message());
-        assertThat(seen.getMessage().matches(".*may (still take|have taken) effect"))
+        assertThat(String.valueOf(seen.getMessage()).matches(".*may (still take|have taken) effect"))
                 .isEqualTo(failure.effect() == Failure.Effect.UNKNOWN);
         assertThat(seen.effect().name()).isEqualTo(failure.effect().name());
     }

@@ -94,7 +94,7 @@ public final class Node implements NodeView, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    /** Also the number of reads that can wait for the disk at once. */
+    /** Also the number of reads that can wait for the disk concurrently. */
     private static final int READING_THREADS = 8;
 
     private static final int BACKGROUND_THREADS = 3;

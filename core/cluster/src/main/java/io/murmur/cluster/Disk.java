@@ -31,7 +31,7 @@ public interface Disk {
 
     /**
      * Opens an existing file for appending from its start. The old content remains after the appended bytes until the
-     * file is closed, and after a crash. A crash may also restore it in place of unsynced bytes.
+     * file is closed, and after a crash. After a crash, unsynced bytes may also revert to it.
      */
     Appender overwrite(String name) throws IOException;
 

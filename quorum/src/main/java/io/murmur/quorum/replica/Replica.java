@@ -459,7 +459,7 @@ public final class Replica {
                 && promise(key, proposal, requestId) == null;
     }
 
-    /** Runs a task once a promise of this ballot would survive a restart, usually at once, or never if storage fails. */
+    /** Runs a task when a promise of this ballot is durable, which is usually immediately. Skips it on a disk error. */
     public void whenPromiseIsDurable(Version ballot, Runnable task) {
         promiseBound.whenCovered(ballot, outcome -> {
             if (outcome instanceof PromiseOutcome.Recorded) {

@@ -1638,7 +1638,7 @@ enum Mutant {
         }
     },
 
-    /** The commands of a waiting client start at once, however many are in flight. */
+    /** The commands of a waiting client start immediately, however many are in flight. */
     BYPASS_ADMISSION_QUEUE("SlowNodesTest#commandsBeyondThePendingLimitWaitTheirTurn") {
         @Override
         Requester mutateRequester(Requester requester) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StringValue implements StoredCollection {
 
-    /** Reading or writing more bytes at once is too slow for an event loop. */
+    /** Reading or writing more bytes in one command is too slow for an event loop. */
     private static final int MAX_FAST_BYTES = 1 << 20;
 
     private static final byte[] EMPTY = {};

@@ -95,6 +95,6 @@ public interface DataBackend {
      */
     record KeyPage(List<Key> keys, SlotSet rest, @Nullable Key last) {}
 
-    /** The number of keys in the requested slots except {@code uncounted}, for which only a listing can tell. */
+    /** The number of keys in the requested slots except {@code uncounted}, whose keys the caller must list. */
     record PartialCount(long keys, SlotSet uncounted) {}
 }
