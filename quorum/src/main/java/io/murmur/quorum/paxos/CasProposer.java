@@ -130,6 +130,7 @@ final class CasProposer implements PendingOperation {
     private final Consistency level;
     private final CasQueue queue;
     private final InDoubtProposals doubts = new InDoubtProposals();
+    private final BatchDelay delay = new BatchDelay();
     private final CasTimer timer;
     private TraceRecorder trace;
     private Phase phase = Phase.PAUSED;
@@ -199,6 +200,9 @@ final class CasProposer implements PendingOperation {
                 context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> expire(call)));
         if (blockingLock != null && call.canBypass(blockingLock)) {
             start();
+        } else if (delay.isBatchFull(queue.size())) {
+            // The rest of a pipeline may arrive in this event-loop iteration.
+            timer.after(0, this::start);
         }
     }
 
@@ -217,6 +221,7 @@ final class CasProposer implements PendingOperation {
      */
     private void start(@Nullable Version priority) {
         timer.stop();
+        delay.end(queue.size());
         blockingLock = null;
         releaseKey();
         if (expireOverdue()) {
@@ -744,8 +749,16 @@ final class CasProposer implements PendingOperation {
         timer.resetConflicts();
         timer.resetRoundTimeout();
         int required = round.responses().required();
+        int waiting = queue.size() - all.size();
         all.forEach(applied -> applied.complete(version, holders, required));
-        if (phase != Phase.ENDED) {
+        if (phase == Phase.ENDED) {
+            return;
+        }
+        queue.removeCompleted();
+        long delayNanos = delay.begin(all.size(), waiting, queue.size(), context.now() - round.startedNanos());
+        if (delayNanos > 0) {
+            pause(delayNanos, this::start);
+        } else {
             start();
         }
     }

@@ -36,6 +36,11 @@ final class CasQueue {
         this.context = context;
     }
 
+    /** Returns the number of operations, including completed ones that have not been removed. */
+    int size() {
+        return waiting.size();
+    }
+
     boolean isFull() {
         return waiting.size() >= MAX_OPERATIONS;
     }
@@ -98,10 +103,14 @@ final class CasQueue {
         return checkedForDuplicates.contains(call);
     }
 
+    void removeCompleted() {
+        waiting.removeIf(CasCall::isCompleted);
+    }
+
     /** Removes completed operations, and returns the oldest remaining one, or null. */
     @Nullable
     CasCall<?> oldestPending() {
-        waiting.removeIf(CasCall::isCompleted);
+        removeCompleted();
         return waiting.peekFirst();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerCalls;
@@ -36,10 +37,11 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests fairness with many clients on three nodes that increment one counter in a closed loop. */
+/** Tests fairness and batching with many clients on three nodes that increment one counter in a closed loop. */
 class CasFairnessTest {
 
     private static final int CLIENTS_PER_NODE = 200;
@@ -72,6 +74,8 @@ class CasFairnessTest {
         private int pendingWrites;
         private final Map<NodeId, Long> lastArrivals = new HashMap<>();
         long longestNanos;
+        long thinkNanos = 200_000;
+        int writes;
         int done;
         int failed;
 
@@ -175,6 +179,7 @@ class CasFairnessTest {
         @Override
         public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
             pendingWrites++;
+            writes++;
             log(() -> {
                 pendingWrites--;
                 callback.accept(new WriteOutcome.Stored(held.merge(key, cell, Cell::mergePresent)));
@@ -211,30 +216,63 @@ class CasFairnessTest {
                 } else {
                     failed++;
                 }
-                schedule(randomLatency(200_000), this::increment);
+                schedule(randomLatency(thinkNanos), this::increment);
             });
         }
+    }
+
+    private Node startNodes(double... slowness) {
+        for (int index = 0; index < slowness.length; index++) {
+            NodeId id = ring.members().get(index).id();
+            nodes.put(id, new Node(id, index, slowness[index]));
+        }
+        return nodes.values().iterator().next();
+    }
+
+    private void startClients(Node node, int count) {
+        for (int client = 0; client < count; client++) {
+            schedule(node.random.nextInt(1_000_000), node::increment);
+        }
+    }
+
+    private void run() {
+        for (long end = nanos + RUN_NANOS; nanos < end; ) {
+            ScheduledTask due = queue.removeFirst();
+            nanos = due.atNanos();
+            due.task().run();
+        }
+    }
+
+    /** Without a delay between the rounds, each would have 16 operations on average. */
+    @Test
+    void clientsThatWaitForRepliesShareEachRound() {
+        Node node = startNodes(1, 1, 1);
+        startClients(node, 32);
+        run();
+
+        assertThat(node.done / node.writes).isGreaterThan(28);
+        assertThat(node.failed).isZero();
+    }
+
+    /** A round takes about 2 ms, so a delay before each one would halve their number. */
+    @Test
+    void fewRoundsWaitForClientsThatReturnLate() {
+        Node node = startNodes(1, 1, 1);
+        node.thinkNanos = 20_000_000;
+        startClients(node, 200);
+        run();
+
+        assertThat(node.done / node.writes).isGreaterThan(8);
+        assertThat(RUN_NANOS / node.writes).isLessThan(2_400_000);
     }
 
     /** Holds even if a slow disk or network makes one node's rounds ten times longer. */
     @ParameterizedTest
     @CsvSource({"1, 1, 1", "1, 3, 10", "10, 1, 1"})
     void noCoordinatorStarves(double first, double second, double third) {
-        double[] slowness = {first, second, third};
-        for (int index = 0; index < slowness.length; index++) {
-            NodeId id = ring.members().get(index).id();
-            nodes.put(id, new Node(id, index, slowness[index]));
-        }
-        for (Node node : nodes.values()) {
-            for (int client = 0; client < CLIENTS_PER_NODE; client++) {
-                schedule(node.random.nextInt(1_000_000), node::increment);
-            }
-        }
-        for (long end = nanos + RUN_NANOS; nanos < end; ) {
-            ScheduledTask due = queue.removeFirst();
-            nanos = due.atNanos();
-            due.task().run();
-        }
+        startNodes(first, second, third);
+        nodes.values().forEach(node -> startClients(node, CLIENTS_PER_NODE));
+        run();
 
         assertThat(nodes.values()).allSatisfy(node -> {
             assertThat(node.done).isGreaterThan(10 * CLIENTS_PER_NODE);
