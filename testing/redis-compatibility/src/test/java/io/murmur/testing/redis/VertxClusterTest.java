@@ -31,7 +31,7 @@ class VertxClusterTest extends ClientContract {
         join(VERTX.close());
     }
 
-    private static <T> T join(Future<T> future) {
+    private static <T extends @Nullable Object> T join(Future<T> future) {
         return future.toCompletionStage().toCompletableFuture().join();
     }
 
