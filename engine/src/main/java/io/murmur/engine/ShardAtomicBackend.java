@@ -13,6 +13,7 @@ import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.quorum.QuorumShard;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -43,10 +44,12 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
 
     @Override
     public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
-        loopOf(key)
-                .run(() -> router.shardOf(key)
-                        .quorum()
-                        .coordinate(request, clock.monotonicNanos(), Requester.INTERNAL, callback));
+        loopOf(key).run(() -> {
+            QuorumShard quorum = router.shardOf(key).quorum();
+            quorum.coordinate(request, clock.monotonicNanos(), Requester.INTERNAL, callback);
+            // New pages then share a packet and an fsync with the proposal of their root.
+            quorum.sendBatches();
+        });
     }
 
     @Override

@@ -108,7 +108,8 @@ public final class QuorumShard {
         return Objects.requireNonNull(router, "no router is set");
     }
 
-    private void sendBatches() {
+    /** Sends the batched reads and writes now, instead of in the next event-loop iteration. */
+    public void sendBatches() {
         writes.sendBatches();
     }
 

@@ -109,7 +109,7 @@ final class MurmurProcess implements SimulatedProcess {
 
     /** So small and short that pages are fetched, written ahead and swept during a run. */
     static final PageSettings PAGES =
-            new PageSettings(TreeShape.TINY, 4_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8));
+            new PageSettings(TreeShape.TINY, 6_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8));
 
     private final NodeEnvironment environment;
     private final Mutant mutant;

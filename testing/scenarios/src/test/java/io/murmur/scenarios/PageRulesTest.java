@@ -149,6 +149,39 @@ class PageRulesTest {
         assertThat(cluster.audit()).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "KEEP_UNCOMMITTED_PAGES"})
+    void writesThePagesOfABusyCollectionWithoutWaitingForTheCommit(Mutant given) {
+        start(given);
+        cluster.append(writer, A, 30);
+        cluster.world().run(Duration.ofMillis(200));
+        cluster.append(writer, A, 3);
+        cluster.world().run(Duration.ofMillis(100));
+        int committed = cluster.pages().size();
+
+        startAppendThatCannotCommit();
+        assertThat(cluster.pages()).hasSizeGreaterThan(committed);
+
+        cluster.world().lose(writer);
+        cluster.drop((to, message) -> false);
+        assertOnlyMutantViolates(ORPHANED);
+        assertThat(resultOf(cluster.read(reader, A))).isEqualTo(33);
+    }
+
+    @Test
+    void writesNoPageOfANewCollectionBeforeTheCommit() {
+        start(Mutant.NONE);
+        startAppendThatCannotCommit();
+        assertThat(cluster.pages()).isEmpty();
+    }
+
+    private void startAppendThatCannotCommit() {
+        cluster.drop((to, message) -> message instanceof PeerRequest.Accept accept && accept.key().equals(A));
+        cluster.world()
+                .runInProcess(writer, process -> cluster.startAppend((MurmurProcess) process, A, 30, outcome -> {}));
+        cluster.run(1);
+    }
+
     @Test
     void replicaCachesTheNewPagesOfACollectionInUse() {
         startWithList(Mutant.NONE);

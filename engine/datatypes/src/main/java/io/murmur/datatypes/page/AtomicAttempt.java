@@ -238,6 +238,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                 RootAdmission.Change change = admission().newChange(false);
                 TypedValue value = change.admit(key, put.value(), current);
                 if (change.isReady()) {
+                    change.unflushed()
+                            .values()
+                            .forEach(root -> operation.store().flusher().startBeforeCommit(key, level, root));
                     return new Update.Put<>(
                             value, put.expiresAtMillis(), new WithPages(put.result(), change.unflushed()));
                 }

@@ -109,13 +109,13 @@ public final class AtomicExecutor implements PageSource {
             }
 
             @Override
-            public byte @Nullable [] page(PageName name) {
-                byte[] content = pinned().get(key, name);
-                elements += content == null ? 0 : Page.elementCount(content);
+            public @Nullable Page page(PageName name) {
+                Page page = pinned().get(key, name);
+                elements += page == null ? 0 : page.elementCount();
                 if (++lookups > MAX_LOOKUPS_ON_LOOP || elements > maxElements) {
                     beforeSlowWork();
                 }
-                return content;
+                return page;
             }
 
             @Override

@@ -16,35 +16,36 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class PageCache implements CellObserver {
-    private static final int ENTRY_OVERHEAD_BYTES = 160;
+    private static final int ENTRY_OVERHEAD_BYTES = 220;
     private static final int MAX_DURABLE_NAMES = 16_384;
     private static final int MAX_COLLECTIONS_IN_USE = 1_024;
 
-    private final Cache<PageName, byte[]> contents;
+    private final Cache<PageName, Page> pages;
     private final Cache<PageName, PageQuorum> durable =
             CacheBuilder.newBuilder().maximumSize(MAX_DURABLE_NAMES).build();
     private final Cache<CollectionId, Boolean> inUse =
             CacheBuilder.newBuilder().maximumSize(MAX_COLLECTIONS_IN_USE).build();
 
     PageCache(long maxBytes) {
-        contents = CacheBuilder.newBuilder()
+        pages = CacheBuilder.newBuilder()
                 .maximumWeight(maxBytes)
-                .weigher((PageName name, byte[] content) -> ENTRY_OVERHEAD_BYTES + content.length)
+                .weigher((PageName name, Page page) -> ENTRY_OVERHEAD_BYTES + page.heapBytes())
                 .build();
     }
 
-    byte @Nullable [] get(PageName name) {
-        return contents.getIfPresent(name);
+    @Nullable
+    Page get(PageName name) {
+        return pages.getIfPresent(name);
     }
 
-    void put(PageName name, byte[] content) {
-        contents.put(name, content);
-        inUse.put(name.collection(), true);
+    void put(Page page) {
+        pages.put(page.name(), page);
+        inUse.put(page.name().collection(), true);
     }
 
     /** Adds a page that a quorum has acknowledged. */
     void putDurable(Page page, PageQuorum holders) {
-        put(page.name(), page.content());
+        put(page);
         durable.put(page.name(), holders);
     }
 
@@ -67,7 +68,7 @@ final class PageCache implements CellObserver {
                 && written instanceof Cell.Live page
                 && inUse.asMap().containsKey(name.collection())
                 && name.matches(page.bytes())) {
-            contents.put(name, page.bytes());
+            pages.put(name, new Page(name, page.bytes()));
         }
     }
 

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the inline pages of committed roots as cells. The next change through this node then drops the inline copies,
- * or else a rewrite does. A failed flush loses nothing, and the next change or sweep repeats it. Thread-safe.
+ * Writes the inline pages of committed collections as cells. The next change through this node then drops the inline
+ * copies, or else a rewrite does. A failed flush loses nothing, and the next change or sweep repeats it. Thread-safe.
  */
 final class PageFlusher {
     private static final Logger LOG = LoggerFactory.getLogger(PageFlusher.class);
@@ -58,6 +58,17 @@ final class PageFlusher {
                 var unused = flush(key, serial, newest.inline());
             }
         });
+    }
+
+    /**
+     * Like {@link #start}, for a root that is about to be proposed. If the proposal fails, its pages become garbage. Does
+     * nothing unless a committed root of the collection was flushed recently, because the sweeper could delete a new
+     * collection's pages while its creation is being retried.
+     */
+    void startBeforeCommit(Key key, Consistency serial, StoredRoot root) {
+        if (flushes.containsKey(new Target(key, root.id(), serial))) {
+            start(key, serial, root);
+        }
     }
 
     /** Writes pages of a collection that has a committed root. The future completes on the key's event loop. */

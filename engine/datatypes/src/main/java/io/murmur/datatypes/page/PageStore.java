@@ -84,7 +84,7 @@ public final class PageStore {
         List<PageName> claimed = names.stream()
                 .filter(name -> cache.get(name) == null && readingAhead.add(name))
                 .toList();
-        var unused = requests.read(cacheName, claimed, page -> cache.put(page.name(), page.content()), () -> false)
+        var unused = requests.read(cacheName, claimed, cache::put, () -> false)
                 .whenComplete((done, thrown) -> claimed.forEach(readingAhead::remove));
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The pages that one command has used. They stay in memory, so that every rerun gets further. Not thread-safe. */
 final class PinnedPages {
     private final PageStore store;
-    private final Map<PageName, byte[]> contents = new HashMap<>();
+    private final Map<PageName, Page> pages = new HashMap<>();
     private final Map<CollectionId, Key> keys = new HashMap<>();
     private final Set<PageName> notFound = new HashSet<>();
     private final PageBudget.Reservation reservation;
@@ -33,14 +33,15 @@ final class PinnedPages {
     }
 
     /** Returns a page of the collection at {@code key}, or null if it must be fetched. */
-    byte @Nullable [] get(Key key, PageName name) {
-        byte[] content = contents.get(name);
-        if (content != null) {
-            return content;
+    @Nullable
+    Page get(Key key, PageName name) {
+        Page page = pages.get(name);
+        if (page != null) {
+            return page;
         }
-        content = store.cache().get(name);
-        if (content != null && isWithinLimits(content) && tryPin(name, content)) {
-            return content;
+        page = store.cache().get(name);
+        if (page != null && isWithinLimits(page) && tryPin(page)) {
+            return page;
         }
         keys.put(name.collection(), key);
         return null;
@@ -58,18 +59,18 @@ final class PinnedPages {
         reservation.close();
     }
 
-    private boolean isWithinLimits(byte[] content) {
-        return bytes + content.length <= store.settings().budgetBytes()
-                && elements + Page.elementCount(content) <= store.settings().maxElementsRead();
+    private boolean isWithinLimits(Page page) {
+        return bytes + page.content().length <= store.settings().budgetBytes()
+                && elements + page.elementCount() <= store.settings().maxElementsRead();
     }
 
-    private boolean tryPin(PageName name, byte[] content) {
-        if (!reservation.tryGrowTo(bytes + content.length)) {
+    private boolean tryPin(Page page) {
+        if (!reservation.tryGrowTo(bytes + page.content().length)) {
             return false;
         }
-        elements += Page.elementCount(content);
-        bytes += content.length;
-        contents.put(name, content);
+        elements += page.elementCount();
+        bytes += page.content().length;
+        pages.put(page.name(), page);
         return true;
     }
 
@@ -93,23 +94,23 @@ final class PinnedPages {
                         byCollection.values(),
                         group -> requests.read(keyOf(group.getFirst()).cache(), group, this::add, () -> false))
                 .thenApply(done -> !notFound.addAll(names.stream()
-                        .filter(name -> !contents.containsKey(name))
+                        .filter(name -> !pages.containsKey(name))
                         .toList()));
     }
 
     private void add(Page page) {
-        if (!isWithinLimits(page.content())) {
+        if (!isWithinLimits(page)) {
             throw new PageException(new Failure.BadRequest(
                     "the command reads more than " + (store.settings().budgetBytes() >> 20) + " MiB or "
                             + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
                             + "'; use a scan or smaller ranges, or raise -Xmx"));
         }
-        if (!tryPin(page.name(), page.content())) {
+        if (!tryPin(page)) {
             // Release the memory now, or the competing commands would all fail too.
             close();
             throw new PageException(PageBudget.EXHAUSTED);
         }
-        store.cache().put(page.name(), page.content());
+        store.cache().put(page);
     }
 
     /** Returns the keys of the collections that lack a page on all replicas. */

@@ -78,7 +78,7 @@ final class Balancer {
             return index;
         }
         if (node instanceof Branch branch) {
-            balance(branch, shape.pageBytes(), true);
+            balance(branch, shape.branchBufferBytes(), true);
         }
         if (node.isOverfull(shape)) {
             parent.children().remove(index);

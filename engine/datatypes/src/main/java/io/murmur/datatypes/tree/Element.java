@@ -44,13 +44,6 @@ final class Element implements Patch.Piece {
         return LENGTH_FIELDS_BYTES + keyLength + skipValue(in);
     }
 
-    /** Skips the output of {@link #write}, and compares its key with {@code other}. */
-    static int skipAndCompare(PageReader in, byte[] other) {
-        int order = in.compareBytes(other);
-        skipValue(in);
-        return order;
-    }
-
     /** Returns the approximate size of the skipped value or reference. */
     private static int skipValue(PageReader in) {
         int length = in.skipBytes();

@@ -24,8 +24,9 @@ public final class MemoryPages implements PageContext {
     }
 
     @Override
-    public byte @Nullable [] page(PageName name) {
-        return pages.get(name);
+    public @Nullable Page page(PageName name) {
+        byte[] content = pages.get(name);
+        return content == null ? null : new Page(name, content);
     }
 
     @Override

@@ -4,18 +4,39 @@ import io.murmur.protocol.wire.WireReader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/**
- * An immutable part of a collection: a tree node or a large value.
- *
- * @param content a type byte and the data; independent of the collection's id, and never modified
- */
-@SuppressWarnings("ArrayRecordComponent")
-public record Page(PageName name, byte[] content) {
-
+/** An immutable part of a collection: a tree node or a large value. Thread-safe. */
+public final class Page {
     static final byte LEAF = 1;
     static final byte BRANCH = 2;
     static final byte VALUE = 3;
+
+    
+
+    private final PageName name;
+    private final byte[] content;
+
+    /** Null until a lookup needs it. Several threads may build it, with the same result. */
+    private volatile @Nullable PageIndex index;
+
+    /**
+     * Creates a page.
+     *
+     * @param content a type byte and the data; independent of the collection's id, and never modified
+     */
+    public Page(PageName name, byte[] content) {
+        this.name = name;
+        this.content = content;
+    }
+
+    public PageName name() {
+        return name;
+    }
+
+    public byte[] content() {
+        return content;
+    }
 
     /**
      * Returns the pages that this page refers to directly.
@@ -27,56 +48,41 @@ public record Page(PageName name, byte[] content) {
         if (!name.hasReferences()) {
             return List.of();
         }
-        PageReader in = new PageReader(name.collection(), content, 0, content.length);
+        PageReader in = reader();
         in.readAll(TreeNode::read);
         return in.references();
     }
 
     /** Returns the number of elements in an intact page without decoding them; 0 unless the page is a leaf. */
-    public static long elementCount(byte[] content) {
+    public long elementCount() {
         return content[0] == LEAF ? new WireReader(content, 1, content.length).readVarint() : 0;
+    }
+
+    /** Returns the approximate memory of an intact page, including the index that a lookup adds to it. */
+    public int heapBytes() {
+        int indexBytes = content[0] == BRANCH
+                ? (Integer.BYTES + Long.BYTES) * new WireReader(content, 2, content.length).readCount(content.length)
+                : Integer.BYTES * (int) elementCount();
+        return content.length + indexBytes;
     }
 
     TreeNode node() {
         verify();
-        return new PageReader(name.collection(), content, 0, content.length).readAll(TreeNode::read);
+        return reader().readAll(TreeNode::read);
     }
 
-    /** Implements {@link PagedTree#rank} for a {@linkplain #verifyLeaf verified} leaf, without decoding its elements. */
-    long rankInLeaf(byte[] key) {
-        return leafReader().readPrefix(in -> {
-            long count = in.readNumber();
-            for (long rank = 0; rank < count; rank++) {
-                int order = Element.skipAndCompare(in, key);
-                if (order >= 0) {
-                    return order == 0 ? rank : -rank - 1;
-                }
-            }
-            return -count - 1;
-        });
-    }
-
-    /** Returns one element of a {@linkplain #verifyLeaf verified} leaf, without decoding the others. */
-    Element elementInLeaf(long rank) {
-        return leafReader().readPrefix(in -> {
-            in.readNumber();
-            for (long skipped = 0; skipped < rank; skipped++) {
-                Element.skip(in);
-            }
-            return new Element(in);
-        });
-    }
-
-    /** Verifies that this page is an intact leaf with {@code count} elements. */
-    void verifyLeaf(long count) {
-        verify();
-        if (content[0] != LEAF || leafReader().readPrefix(PageReader::readNumber) != count) {
-            throw new DamagedCollectionException(name + " does not match its parent");
+    PageIndex index() {
+        PageIndex known = index;
+        if (known == null) {
+            verify();
+            known = reader().readAll(PageIndex::new);
+            index = known;
         }
+        return known;
     }
 
-    private PageReader leafReader() {
-        return new PageReader(name.collection(), content, 1, content.length);
+    PageReader reader() {
+        return new PageReader(name.collection(), content, 0, content.length);
     }
 
     byte[] value() {

@@ -8,8 +8,9 @@ public interface PageContext {
 
     TreeShape shape();
 
-    /** Returns a page's content, or null if the page is not in memory. */
-    byte @Nullable [] page(PageName name);
+    /** Returns a page, or null if it is not in memory. */
+    @Nullable
+    Page page(PageName name);
 
     /** Returns an unused id for a new collection. */
     CollectionId newId();

@@ -31,17 +31,10 @@ final class PageReader {
 
     /** Runs a parser that must consume all input, and reports malformed input as a damaged collection. */
     <T> T readAll(Function<PageReader, T> parser) {
-        return readPrefix(reader -> {
-            T result = parser.apply(reader);
+        try {
+            T result = parser.apply(this);
             in.expectEnd();
             return result;
-        });
-    }
-
-    /** Like {@link #readAll}, for a parser that may stop early. */
-    <T> T readPrefix(Function<PageReader, T> parser) {
-        try {
-            return parser.apply(this);
         } catch (MalformedException e) {
             throw new DamagedCollectionException("malformed data in " + collection + " (" + e.getMessage() + ")");
         }
@@ -65,6 +58,11 @@ final class PageReader {
         return in.position();
     }
 
+    /** Continues at a position from which the rest of the array is input. */
+    void seek(int position) {
+        in.reset(bytes, position, bytes.length);
+    }
+
     /** Returns the input from an earlier position up to the current one. */
     ByteRange rangeFrom(int start) {
         return new ByteRange(bytes, start, position());
@@ -83,8 +81,13 @@ final class PageReader {
         return Arrays.compareUnsigned(bytes, in.position() - length, in.position(), other, 0, other.length);
     }
 
+    /** Reads the number of items in a list. */
+    int readSize() {
+        return in.readCount(in.remaining());
+    }
+
     <T> List<T> readList(Function<PageReader, T> parser) {
-        int size = in.readCount(in.remaining());
+        int size = readSize();
         List<T> items = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             items.add(parser.apply(this));

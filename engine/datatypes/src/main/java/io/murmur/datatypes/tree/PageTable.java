@@ -48,11 +48,11 @@ final class PageTable {
         if (page != null) {
             return page.toPage();
         }
-        byte[] content = context.page(name);
-        if (content == null) {
+        Page stored = context.page(name);
+        if (stored == null) {
             throw new MissingPages(List.of(name));
         }
-        return new Page(name, content);
+        return stored;
     }
 
     /** Implements {@link Root#tryRead}. */

@@ -243,12 +243,12 @@ public final class StoredRoot {
             if (isCopied.test(name)) {
                 continue;
             }
-            byte[] content = source.page(name);
-            if (content == null) {
+            Page page = source.page(name);
+            if (page == null) {
                 missing.add(name);
             } else {
-                walk.visit(name, content);
-                pages.add(new Page(name, content));
+                walk.visit(name, page.content());
+                pages.add(page);
             }
         }
         if (!missing.isEmpty()) {

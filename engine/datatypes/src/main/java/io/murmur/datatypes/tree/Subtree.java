@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ final class Subtree {
     private static final double MAX_REMOVED_SHARE = 0.25;
 
     /** The number of lookups in a closed subtree that cost about as much as opening it. */
-    private static final int MAX_CLOSED_LOOKUPS = 8;
+    private static final int MAX_CLOSED_LOOKUPS = 32;
 
     /** A page, its size in bytes with all descendants, and the changes since it was written. */
     private record Stored(PageName page, long totalBytes, Patch patch) {}
@@ -39,11 +38,8 @@ final class Subtree {
     /** The current content, or null if the subtree has not been opened. */
     private @Nullable TreeNode node;
 
-    /** The stored page, once it has been read. */
-    private @Nullable Page page;
-
-    /** The decoded page of a closed branch, without the patch. */
-    private @Nullable TreeNode storedNode;
+    /** The page of a closed subtree, once it has been read. */
+    private @Nullable StoredNode storedNode;
 
     private int closedLookups;
     private boolean isBalanced;
@@ -87,6 +83,11 @@ final class Subtree {
         return new Subtree(separator, flags >>> FLAG_BITS, new Stored(name, totalBytes, patch));
     }
 
+    /** Reads the start of the output of {@link #write}, and compares its separator with {@code key}. */
+    static int compareSeparator(PageReader in, byte[] key) {
+        return (in.readNumber() & HAS_SEPARATOR) != 0 ? in.compareBytes(key) : -key.length;
+    }
+
     /** Writes the reference and patch of a stored subtree, or the elements of a dirty leaf. */
     void write(PageWriter out, PageTable pages) {
         boolean hasPatch = stored != null && !stored.patch().isEmpty();
@@ -117,7 +118,7 @@ final class Subtree {
             PageName name = pages.add(out.toByteArray(), !out.references().isEmpty());
             stored = new Stored(name, out.totalBytes(), new Patch(count));
             node = null;
-            page = null;
+            
         }
     }
 
@@ -125,7 +126,10 @@ final class Subtree {
     TreeNode open(PageTable pages) {
         if (node == null) {
             Stored source = Objects.requireNonNull(stored);
-            TreeNode decoded = storedNode(source, pages);
+            TreeNode decoded = (storedNode == null ? pages.get(source.page()) : storedNode.page()).node();
+            if (decoded.height() != height || decoded.count() != source.patch().storedCount()) {
+                throw new DamagedCollectionException(source.page() + " does not match its parent");
+            }
             storedNode = null;
             source.patch().applyTo(decoded);
             node = decoded;
@@ -133,26 +137,11 @@ final class Subtree {
         return node;
     }
 
-    private TreeNode storedNode(Stored source, PageTable pages) {
+    private StoredNode storedNode(Stored source, PageTable pages) {
         if (storedNode == null) {
-            TreeNode decoded = page(source, pages).node();
-            if (decoded.height() != height || decoded.count() != source.patch().storedCount()) {
-                throw new DamagedCollectionException(source.page() + " does not match its parent");
-            }
-            storedNode = decoded;
+            storedNode = new StoredNode(pages.get(source.page()), height, source.patch().storedCount());
         }
         return storedNode;
-    }
-
-    private Page page(Stored source, PageTable pages) {
-        if (page == null) {
-            Page found = pages.get(source.page());
-            if (height == 0) {
-                found.verifyLeaf(source.patch().storedCount());
-            }
-            page = found;
-        }
-        return page;
     }
 
     /** Implements {@link PagedTree#rank}. */
@@ -162,10 +151,7 @@ final class Subtree {
         if (source == null) {
             return open(pages).rank(key, pages);
         }
-        long storedRank = height == 0
-                ? page(source, pages).rankInLeaf(key)
-                : storedNode(source, pages).rank(key, pages);
-        return source.patch().rank(key, storedRank);
+        return source.patch().rank(key, storedNode(source, pages).rank(key, pages));
     }
 
     Element get(long rank, PageTable pages) {
@@ -173,10 +159,7 @@ final class Subtree {
         if (source == null) {
             return open(pages).get(rank, pages);
         }
-        LongFunction<Element> storedElements = storedRank -> height == 0
-                ? page(source, pages).elementInLeaf(storedRank)
-                : storedNode(source, pages).get(storedRank, pages);
-        return source.patch().get(rank, storedElements);
+        return source.patch().get(rank, storedRank -> storedNode(source, pages).get(storedRank, pages));
     }
 
     /** Counts a lookup, and returns the stored form if the lookup should leave the subtree closed, or else null. */

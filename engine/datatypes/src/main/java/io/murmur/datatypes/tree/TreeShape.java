@@ -4,7 +4,7 @@ package io.murmur.datatypes.tree;
  * The target sizes of roots and pages. They are not part of the format: a tree can be read and changed with any shape.
  *
  * @param flatBytes the size above which a collection is converted to pages
- * @param pageBytes the maximum size of a leaf with several entries, and of the changes buffered in a branch page
+ * @param pageBytes the maximum size of a leaf with several entries
  * @param rootBufferBytes the maximum size of the changes that the root buffers for one tree
  * @param edgeBytes the size up to which the first and the last leaf stay in the root
  * @param largeValueBytes the size above which a value gets its own page
@@ -20,7 +20,7 @@ public record TreeShape(
         int maxChildren,
         int flatStringBytes) {
 
-    public static final TreeShape DEFAULT = new TreeShape(4096, 4096, 1536, 768, 1024, 16, 32 << 10);
+    public static final TreeShape DEFAULT = new TreeShape(4096, 4096, 3072, 768, 1024, 16, 32 << 10);
 
     /** Gives a few dozen elements a tree of several levels, for tests. */
     public static final TreeShape TINY = new TreeShape(48, 64, 32, 24, 24, 4, 64);
@@ -35,6 +35,14 @@ public record TreeShape(
     public TreeShape withFlatStrings() {
         return new TreeShape(
                 flatBytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns the maximum size of the changes that a branch page buffers. A larger buffer means fewer page writes. With
+     * its references, a branch of the default shape stays small enough for a write batch.
+     */
+    int branchBufferBytes() {
+        return pageBytes * 7 / 4;
     }
 
     /** Returns how many adjacent subtrees of equal height move from the root to a new branch page. */

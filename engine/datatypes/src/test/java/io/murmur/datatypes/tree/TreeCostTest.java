@@ -62,7 +62,7 @@ class TreeCostTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 0, 2000", "1000000, 5, 2600"})
+    @CsvSource({"100, 0, 2000", "1000000, 5, 3600"})
     void randomUpdatesShareTheirPageWrites(int size, double maxPagesRead, long maxBytes) {
         fixture.fill(size, (tree, i) -> tree.append(TreeFixture.key(i), TreeFixture.key(0)));
         int[] keys = new Random(1).ints(OPERATIONS, 0, size).toArray();
@@ -70,7 +70,7 @@ class TreeCostTest {
         Cost cost = measure((tree, i) -> tree.put(TreeFixture.key(keys[i]), TreeFixture.key(i)));
 
         assertThat(cost.pagesRead()).isLessThanOrEqualTo(maxPagesRead);
-        assertThat(cost.pagesWritten()).isLessThan(0.15);
+        assertThat(cost.pagesWritten()).isLessThan(0.08);
         assertThat(cost.bytesWritten()).isLessThan(maxBytes);
     }
 

@@ -69,7 +69,7 @@ final class TreeFixture {
                 return operation.apply(Root.decode(root, cache));
             } catch (MissingPages e) {
                 for (PageName name : e.names()) {
-                    assertThat(cache.pages().put(name, Objects.requireNonNull(disk.page(name))))
+                    assertThat(cache.pages().put(name, Objects.requireNonNull(disk.pages().get(name))))
                             .isNull();
                 }
             }
@@ -105,7 +105,7 @@ final class TreeFixture {
             for (PageName name : walk.next(3)) {
                 assertThat(reachable.add(name)).isTrue();
                 if (name.hasReferences()) {
-                    walk.visit(name, Objects.requireNonNull(disk.page(name)));
+                    walk.visit(name, Objects.requireNonNull(disk.pages().get(name)));
                 }
             }
         }

@@ -45,7 +45,7 @@ public final class CollectionParts<C extends StoredCollection> implements Reply.
     private final CollectionId id;
     private final long nowMillis;
     private final long rootBytes;
-    private final Map<PageName, byte[]> inlinePages;
+    private final Map<PageName, Page> inlinePages;
     private final Cell.Live root;
     private @Nullable Reply first;
     private int position;
@@ -75,7 +75,7 @@ public final class CollectionParts<C extends StoredCollection> implements Reply.
         this.nowMillis = snapshot.nowMillis();
         this.rootBytes = value.length();
         // Decoding a root copies its inline pages, which must not happen for each part.
-        this.inlinePages = stored.inlinePages().stream().collect(Collectors.toMap(Page::name, Page::content));
+        this.inlinePages = stored.inlinePages().stream().collect(Collectors.toMap(Page::name, page -> page));
         this.root = new Cell.Live(Version.ZERO, Cell.NEVER, stored.without(name -> true));
         this.first = firstPart.reply();
         this.position = firstPart.length();
@@ -178,16 +178,16 @@ public final class CollectionParts<C extends StoredCollection> implements Reply.
     }
 
     /** Supplies the pages that were inline in the root, and the stored ones. */
-    private record Pages(Map<PageName, byte[]> inline, PageContext stored) implements PageContext {
+    private record Pages(Map<PageName, Page> inline, PageContext stored) implements PageContext {
         @Override
         public TreeShape shape() {
             return stored.shape();
         }
 
         @Override
-        public byte @Nullable [] page(PageName name) {
-            byte[] content = inline.get(name);
-            return content != null ? content : stored.page(name);
+        public @Nullable Page page(PageName name) {
+            Page page = inline.get(name);
+            return page != null ? page : stored.page(name);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.murmur.redis.keyspace;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.tree.CollectionId;
+import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -26,7 +27,7 @@ final class DetachedPages {
     private static final long MAX_BYTES = 2L * TransactionFunction.MAX_WRITTEN_BYTES;
 
     private final PageSource stored;
-    private final Map<PageName, byte[]> contents = new HashMap<>();
+    private final Map<PageName, Page> pages = new HashMap<>();
     private long bytes;
 
     DetachedPages(PageSource stored) {
@@ -40,17 +41,17 @@ final class DetachedPages {
             return value;
         }
         bytes += root.inlineBytes();
-        root.inlinePages().forEach(page -> contents.put(page.name(), page.content()));
+        root.inlinePages().forEach(page -> pages.put(page.name(), page));
         return root.without(name -> true);
     }
 
     boolean isEmpty() {
-        return contents.isEmpty();
+        return pages.isEmpty();
     }
 
     /** Returns the encoded root with its reachable detached pages inline again. */
     TypedValue attach(StoredRoot root, Key key) {
-        return root.copy(root.id(), new Context(key), name -> !contents.containsKey(name));
+        return root.copy(root.id(), new Context(key), name -> !pages.containsKey(name));
     }
 
     /** The stored and the detached pages of one key. */
@@ -74,9 +75,9 @@ final class DetachedPages {
         }
 
         @Override
-        public byte @Nullable [] page(PageName name) {
-            byte[] content = contents.get(name);
-            return content != null ? content : current.page(name);
+        public @Nullable Page page(PageName name) {
+            Page page = pages.get(name);
+            return page != null ? page : current.page(name);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
+import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -43,8 +44,9 @@ final class ColdPages implements PageContext {
     }
 
     @Override
-    public byte @Nullable [] page(PageName name) {
-        return fetched.get(name);
+    public @Nullable Page page(PageName name) {
+        byte[] content = fetched.get(name);
+        return content == null ? null : new Page(name, content);
     }
 
     @Override

@@ -1,0 +1,80 @@
+package io.murmur.datatypes.tree;
+
+import java.util.function.ToIntBiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Searches a node in its encoded page. Decodes only the element or the child that a lookup needs. Not thread-safe. */
+final class StoredNode {
+    private final Page page;
+    private final PageIndex index;
+    private final PageReader in;
+
+    /** The children that have been decoded. They keep their own pages for later lookups. */
+    private final @Nullable Subtree[] children;
+
+    /** Throws {@link DamagedCollectionException} unless the page is intact, and has this height and element count. */
+    StoredNode(Page page, int height, long count) {
+        this.page = page;
+        this.index = page.index();
+        if (index.height() != height || index.count() != count) {
+            throw new DamagedCollectionException(page.name() + " does not match its parent");
+        }
+        this.in = page.reader();
+        this.children = new Subtree[height == 0 ? 0 : index.size()];
+    }
+
+    Page page() {
+        return page;
+    }
+
+    /** Implements {@link PagedTree#rank}. */
+    long rank(byte[] key, PageTable pages) {
+        if (index.height() == 0) {
+            return search(0, key, PageReader::compareBytes);
+        }
+        int found = search(1, key, Subtree::compareSeparator);
+        int child = found >= 0 ? found : -found - 2;
+        long rank = child(child).rank(key, pages);
+        return rank >= 0 ? rank + index.firstRank(child) : rank - index.firstRank(child);
+    }
+
+    Element get(long rank, PageTable pages) {
+        if (index.height() == 0) {
+            return new Element(readerAt((int) rank));
+        }
+        int child = index.childAt(rank);
+        return child(child).get(rank - index.firstRank(child), pages);
+    }
+
+    /** Searches the elements or children from an index on, with the result of {@link java.util.Arrays#binarySearch}. */
+    private int search(int from, byte[] key, ToIntBiFunction<PageReader, byte[]> comparison) {
+        int low = from;
+        int high = index.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            int order = comparison.applyAsInt(readerAt(middle), key);
+            if (order == 0) {
+                return middle;
+            } else if (order < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return -low - 1;
+    }
+
+    private Subtree child(int position) {
+        Subtree child = children[position];
+        if (child == null) {
+            child = Subtree.read(readerAt(position));
+            children[position] = child;
+        }
+        return child;
+    }
+
+    private PageReader readerAt(int position) {
+        in.seek(index.offset(position));
+        return in;
+    }
+}
