@@ -113,8 +113,16 @@ public record ClientOperation(
 
     /** Returns whether the operation's condition depends on the bytes of the current value. */
     public boolean isComparison() {
-        return operation instanceof AtomicOperation.CompareAndSet
-                || operation instanceof AtomicOperation.CompareAndRemove;
+        return expectedValue() != null;
+    }
+
+    /** Returns the value that a comparison expects, or null for any other operation. */
+    public @Nullable TypedValue expectedValue() {
+        return switch (operation) {
+            case AtomicOperation.CompareAndSet it -> it.expected();
+            case AtomicOperation.CompareAndRemove it -> it.expected();
+            default -> null;
+        };
     }
 
     /** A comparison that has met a paged string is submitted again, by a caller that can read its pages. */

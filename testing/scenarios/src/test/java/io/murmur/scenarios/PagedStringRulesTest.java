@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static io.murmur.scenarios.PagedCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.collection.StringPages;
@@ -24,6 +25,8 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.ClusterScenario;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -131,6 +134,37 @@ class PagedStringRulesTest {
                             changed -> assertThat(changed.applied()).isTrue());
         }
         assertThat(cluster.root(writer(cluster), KEY).value()).isEqualTo(FLAT);
+    }
+
+    /** All operations of a Paxos batch hold their results until the round ends, and no budget counts them. */
+    @Test
+    void batchOfFailedComparisonsBuildsOneStringAtATime() {
+        int length = 4 << 20;
+        int comparisons = 32;
+        PagedCluster cluster = new PagedCluster(Mutant.NONE, 1, ClusterScenario.CACHE);
+        write(cluster, length - 1, 1);
+        AtomicOperation operation = new AtomicOperation.CompareAndSet(FLAT, FLAT, 0);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        List<Long> allocatedBytes = new ArrayList<>(List.of(threads.getCurrentThreadAllocatedBytes()));
+
+        cluster.<Boolean>inProcess(writer(cluster), (process, callback) -> {
+            long now = process.monotonicNanos();
+            ClientRequest request = new ClientRequest.AtomicUpdate(0, 0, now + 3_000_000_000L, KEY, operation);
+            for (int i = 0; i < comparisons; i++) {
+                process.engine().callWithWholeStrings(request, now, Runnable::run, reply -> {
+                    ClientReply.Changed changed = (ClientReply.Changed) ((ClientReply.One) reply).result();
+                    assertThat(Objects.requireNonNull(changed.value()).length()).isEqualTo(length);
+                    allocatedBytes.add(threads.getCurrentThreadAllocatedBytes());
+                    if (allocatedBytes.size() > comparisons) {
+                        callback.accept(true);
+                    }
+                });
+            }
+        });
+
+        for (int i = 0; i < comparisons; i++) {
+            assertThat(allocatedBytes.get(i + 1) - allocatedBytes.get(i)).isLessThan(8L * length);
+        }
     }
 
     @Test

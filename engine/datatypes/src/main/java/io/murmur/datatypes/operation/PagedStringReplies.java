@@ -114,9 +114,9 @@ public final class PagedStringReplies {
             ClientOperation operation =
                     new ClientOperation(update.operation(), cache == null ? null : cache.timeToLive(), update.tags());
             if (operation.isComparison()) {
-                compare(update, sinceNanos, operation, finish);
+                compare(update, sinceNanos, operation, result -> readPrevious(update, result, finish));
             } else {
-                readPrevious(update, (ClientReply.Changed) one.result(), finish);
+                readPrevious(update, one.result(), finish);
             }
         } else {
             callback.accept(reply);
@@ -189,9 +189,14 @@ public final class PagedStringReplies {
         };
     }
 
-    /** Reads the string that an atomic operation has found. The key's current value is no substitute for it. */
+    /** Reads the string that an atomic operation has found, if it is paged. The current value is no substitute. */
     private void readPrevious(
-            ClientRequest.AtomicUpdate request, ClientReply.Changed changed, Consumer<ClientReply.Result> callback) {
+            ClientRequest.AtomicUpdate request, ClientReply.Result result, Consumer<ClientReply.Result> callback) {
+        if (!isRoot(result)) {
+            callback.accept(result);
+            return;
+        }
+        ClientReply.Changed changed = (ClientReply.Changed) result;
         TypedValue root = Objects.requireNonNull(changed.value());
         ClientReply.Result failure = new ClientReply.Failed(Failure.Timeout.of(Failure.Timeout.Cause.PAGES)
                 .withEffect(changed.applied() ? Failure.Effect.UNKNOWN : Failure.Effect.NONE));
@@ -228,14 +233,20 @@ public final class PagedStringReplies {
                         }));
     }
 
-    /** Applies an operation to the bytes of a paged string. */
+    /**
+     * Applies a comparison to the bytes of a paged string. If its length differs from that of the expected value, the
+     * result has only its root, so that the results of a Paxos batch are no larger than its requests.
+     */
     private record OnWholeString(ClientOperation operation, PageContext pages)
             implements UpdateFunction<OperationOutcome> {
 
         @Override
         public Update<OperationOutcome> apply(Cell.@Nullable Live current, long wallMillis) {
-            return operation.apply(
-                    current == null ? null : current.withValue(flatten(current.value(), pages)), wallMillis);
+            int expectedLength = Objects.requireNonNull(operation.expectedValue()).length();
+            if (current == null || StringValue.lengthOf(current.value()) != expectedLength) {
+                return operation.apply(current, wallMillis);
+            }
+            return operation.apply(current.withValue(flatten(current.value(), pages)), wallMillis);
         }
 
         @Override
