@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import com.google.common.reflect.Reflection;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Disk;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Requester;
@@ -102,6 +103,7 @@ import io.murmur.simulation.SimulatedProcess;
 import io.murmur.storage.ReplicaStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -689,6 +691,79 @@ enum Mutant {
                 environment.disk().delete(segments.get(segments.size() - 1));
             }
             return environment;
+        }
+    },
+
+    /** A reused commit log file gets its segment's name before the new header is durable. */
+    RENAME_SPARE_BEFORE_FSYNC("RecycledLogTest#powerCutDuringReuseCausesNoDamage") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(new ForwardingDisk(environment.disk()) {
+                @Override
+                public Appender overwrite(String name) throws IOException {
+                    return new ForwardingAppender(super.overwrite(name)) {
+                        private int syncs;
+
+                        @Override
+                        public void sync() throws IOException {
+                            if (syncs++ > 0) {
+                                super.sync();
+                            }
+                        }
+                    };
+                }
+            });
+        }
+    },
+
+    /** The file of an obsolete segment is overwritten before it has durably lost that segment's name. */
+    SKIP_FSYNC_AFTER_RETIREMENT("RecycledLogTest#powerCutDuringReuseCausesNoDamage") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(skippingSyncAfterRename(environment.disk(), (from, to) -> isSpare(to)));
+        }
+    },
+
+    /** Writes to a reused commit log file are acknowledged before its new name is durable. */
+    SKIP_FSYNC_AFTER_REUSE("RecycledLogTest#powerCutDuringReuseLosesNoWrite") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(skippingSyncAfterRename(environment.disk(), (from, to) -> isSpare(from)));
+        }
+    },
+
+    /** Segments have no salt, so replay accepts a record that a client has forged in the old content of a file. */
+    RECYCLE_WITHOUT_SALT("RecycledLogTest#powerCutDuringReuseCausesNoDamage") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            // Runs after the engine has started, which sets its own salts.
+            environment
+                    .shard()
+                    .execute(() -> ((MurmurProcess) process).engine().store().recycleLogSegments(() -> 0));
+            return environment;
+        }
+    },
+
+    /** Segments are salted while the node may still be rolled back to a release that cannot read them. */
+    RECYCLE_BEFORE_UPGRADE("LogVersionTest#writesNoSaltBeforeVersionFive") {
+        @Override
+        void onOpen(ReplicaStore store) {
+            store.recycleLogSegments(() -> -1);
+        }
+    },
+
+    /** Spare commit log files are not deleted, even if a write needs their space. */
+    KEEP_SPARE_SEGMENTS("RecycledLogTest#sparesAreDeletedInsteadOfRejectingAWrite") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withDisk(new ForwardingDisk(environment.disk()) {
+                @Override
+                public void delete(String name) throws IOException {
+                    if (!isSpare(name)) {
+                        super.delete(name);
+                    }
+                }
+            });
         }
     },
 
@@ -1751,6 +1826,24 @@ enum Mutant {
         @Override
         <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
             return (UpdateFunction.OfCell<R>) function::applyToCell;
+        }
+    },
+
+    /** A string that is too large for a fallback is truncated to fit, so that it is converted to pages anyway. */
+    PAGE_OVERSIZED_STRING("PagedStringRulesTest#stringThatIsTooLargeForAFallbackIsNotConvertedDuringACut") {
+        private static final int MAX_FALLBACK_BYTES = 4 << 20;
+
+        @Override
+        <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
+            return (UpdateFunction.OfCell<R>) (cell, wallMillis) -> function.applyToCell(truncated(cell), wallMillis);
+        }
+
+        private static Cell truncated(Cell cell) {
+            return cell instanceof Cell.Live live
+                            && live.value().isString()
+                            && live.value().length() > MAX_FALLBACK_BYTES
+                    ? live.withValue(TypedValue.string(Arrays.copyOf(live.bytes(), MAX_FALLBACK_BYTES)))
+                    : cell;
         }
     },
 
@@ -3092,6 +3185,33 @@ enum Mutant {
                 view.timeToLiveMillis(),
                 view.level(),
                 origin);
+    }
+
+    /** Returns whether a file is that of an obsolete commit log segment. */
+    static boolean isSpare(String name) {
+        return name.endsWith(".spare");
+    }
+
+    /** Returns a disk that skips the next fsync of the commit log's directory after each matching rename. */
+    private static Disk skippingSyncAfterRename(Disk disk, BiPredicate<String, String> matches) {
+        return new ForwardingDisk(disk) {
+            private boolean skipsNextSync;
+
+            @Override
+            public void rename(String from, String to) throws IOException {
+                super.rename(from, to);
+                skipsNextSync |= matches.test(from, to);
+            }
+
+            @Override
+            public void syncFolder(String folder) throws IOException {
+                if (skipsNextSync && folder.equals("log")) {
+                    skipsNextSync = false;
+                } else {
+                    super.syncFolder(folder);
+                }
+            }
+        };
     }
 
     private static boolean isEvictedByAge(Cell cell) {

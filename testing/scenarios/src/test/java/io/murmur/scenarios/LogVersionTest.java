@@ -12,8 +12,9 @@ import io.murmur.storage.file.DiskFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Verifies that a node writes a commit log that 0.2.0-rc.1 can read until the upgrade is finalized. */
 class LogVersionTest {
@@ -22,10 +23,19 @@ class LogVersionTest {
     private static final int SALT_OFFSET = 8;
 
     @ParameterizedTest
-    @ValueSource(ints = {ClusterVersion.V4, ClusterVersion.V5})
-    void saltsSegmentsFromVersionFive(int version) throws IOException {
+    @EnumSource(names = {"NONE", "RECYCLE_BEFORE_UPGRADE"})
+    void writesNoSaltBeforeVersionFive(Mutant mutant) throws IOException {
+        assertThat(saltOfNewSegment(ClusterVersion.V4, mutant) == 0).isEqualTo(mutant == Mutant.NONE);
+    }
+
+    @Test
+    void saltsSegmentsFromVersionFive() throws IOException {
+        assertThat(saltOfNewSegment(ClusterVersion.V5, Mutant.NONE)).isNotZero();
+    }
+
+    private static int saltOfNewSegment(int version, Mutant mutant) throws IOException {
         World world = new World(
-                1, WorldSettings.DEFAULT, MurmurProcess.with(Mutant.NONE, SimulationProfile.BRIEF), Transcript.NONE);
+                1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
         ThreeNodes.MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
         world.publish(ThreeNodes.RING.withVersion(version));
         world.startAll();
@@ -38,6 +48,6 @@ class LogVersionTest {
         SimulatedDisk disk = world.disk(NODE);
         ByteBuffer segment =
                 ByteBuffer.wrap(DiskFiles.readAll(disk, disk.list("log").getLast()));
-        assertThat(segment.getInt(SALT_OFFSET) != 0).isEqualTo(version == ClusterVersion.V5);
+        return segment.getInt(SALT_OFFSET);
     }
 }

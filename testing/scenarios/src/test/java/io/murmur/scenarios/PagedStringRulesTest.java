@@ -184,15 +184,20 @@ class PagedStringRulesTest {
         assertThat(cluster.pages()).isEmpty();
     }
 
-    @Test
-    void stringThatIsTooLargeForAFallbackIsNotConvertedDuringACut() {
-        PagedCluster cluster = new PagedCluster(Mutant.NONE, 2, ClusterScenario.CACHE);
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "PAGE_OVERSIZED_STRING"})
+    void stringThatIsTooLargeForAFallbackIsNotConvertedDuringACut(Mutant mutant) {
+        PagedCluster cluster = new PagedCluster(mutant, 2, ClusterScenario.CACHE);
         resultOf(cluster.put(writer(cluster), KEY, TypedValue.string(new byte[(4 << 20) + 1]), 0));
         cluster.cutRegions();
         cluster.run(20);
 
-        assertThat(tryWrite(cluster, 0, 3000).toString()).contains("while a region is unreachable");
-        assertThat(cluster.root(writer(cluster), KEY).value().isString()).isTrue();
+        CasOutcome<Boolean> outcome = tryWrite(cluster, 0, 3000);
+
+        assertThat(cluster.root(writer(cluster), KEY).value().isString()).isEqualTo(mutant == Mutant.NONE);
+        if (mutant == Mutant.NONE) {
+            assertThat(outcome.toString()).contains("while a region is unreachable");
+        }
     }
 
     @Test
