@@ -294,7 +294,8 @@ public final class SsTable {
      */
     public Iterator<LazyEntry> iterateAll() {
         AtomicReference<@Nullable Key> last = new AtomicReference<>();
-        return Iterators.transform(iterateFrom(SsTableKey.startOf(0), true), entry -> {
+        // Every cell is needed, so one pass is cheaper than a lookup for each large one.
+        return Iterators.transform(lazyEntries(() -> cells.entrySet().iterator(), this::toEntry), entry -> {
             Key previous = last.getAndSet(entry.key());
             if (previous != null && previous.compareTo(entry.key()) >= 0) {
                 throw new UncheckedIOException(toIoException(number, new IllegalStateException("keys out of order")));
@@ -304,8 +305,8 @@ public final class SsTable {
     }
 
     private LazyEntry toEntry(Map.Entry<byte[], byte[]> entry) {
-        Cell cell = cell(entry.getValue());
-        return new LazyEntry(SsTableKey.keyOf(entry.getKey()), () -> cell);
+        byte[] row = entry.getValue();
+        return new LazyEntry(SsTableKey.keyOf(entry.getKey()), () -> readUnchecked(() -> cell(row)));
     }
 
     private Cell loadCell(byte[] tableKey) {
