@@ -166,6 +166,14 @@ public final class WireWriter {
         writeRaw(value);
     }
 
+    /** Writes a part of an array like {@link #writeBytes}, but always copies it. */
+    public void writeRange(byte[] array, int from, int length) {
+        writeVarint(length);
+        ensureCapacity(length);
+        System.arraycopy(array, from, bytes, size, length);
+        size += length;
+    }
+
     /** Writes a byte array without its length. */
     void writeRaw(byte[] value) {
         if (isZeroCopy && value.length >= LARGE_VALUE_BYTES) {

@@ -105,26 +105,25 @@ final class PagedString {
     byte[] read(int from, int to) {
         int block = blockOf(from);
         List<TreeEntry> entries = tree.range(from == block ? rankOf(from) : firstEditReaching(from), rankOf(to));
-        byte[] base = from == block ? null : tree.get(baseKey(block));
+        ByteBuffer base = from == block ? null : tree.view(baseKey(block));
         byte[] bytes = new byte[to - from];
         if (base != null) {
-            apply(new TreeEntry(baseKey(block), base), from, bytes);
+            apply(baseKey(block), base, from, bytes);
         }
-        entries.forEach(entry -> apply(entry, from, bytes));
+        entries.forEach(entry -> apply(entry.key(), ByteBuffer.wrap(entry.value()), from, bytes));
         return bytes;
     }
 
     /** Copies an entry into the part of the string that starts at {@code from}. */
-    private void apply(TreeEntry entry, int from, byte[] part) {
-        byte[] value = entry.value();
-        int start = offsetOf(entry.key()) - from;
-        boolean isFill = value.length == 1 && !isEdit(entry.key());
+    private void apply(byte[] key, ByteBuffer value, int from, byte[] part) {
+        int start = offsetOf(key) - from;
+        boolean isFill = value.limit() == 1 && !isEdit(key);
         int first = Math.max(0, start);
-        int end = Math.min(part.length, start + (isFill ? blockBytes : value.length));
+        int end = Math.min(part.length, start + (isFill ? blockBytes : value.limit()));
         if (isFill) {
-            Arrays.fill(part, first, end, value[0]);
+            Arrays.fill(part, first, end, value.get(0));
         } else if (first < end) {
-            System.arraycopy(value, first - start, part, first, end - first);
+            value.get(first - start, part, first, end - first);
         }
     }
 

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A decoded string, whose elements are its bytes. It is flat until a change finds or leaves it longer than
- * {@link io.murmur.datatypes.tree.TreeShape#flatStringBytes}, and then stays paged until it is replaced. Ranges exclude their end. Not
- * thread-safe.
+ * {@link io.murmur.datatypes.tree.TreeShape#flatStringBytes}, and then stays paged until it is replaced. Ranges exclude
+ * their end. Not thread-safe.
  */
 public final class StringValue implements StoredCollection {
 
@@ -117,7 +117,7 @@ public final class StringValue implements StoredCollection {
         return paged == null ? from : paged.skipZeros(from);
     }
 
-    /** Throws one {@link io.murmur.datatypes.tree.MissingPages} for the whole string, unless its pages are in memory. */
+    /** Requests all pages of the string together, unless they are in memory. */
     public void prefetch() {
         if (paged != null) {
             paged.prefetchAll();

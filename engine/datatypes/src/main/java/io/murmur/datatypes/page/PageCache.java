@@ -39,7 +39,7 @@ final class PageCache implements CellObserver {
     }
 
     void put(Page page) {
-        pages.put(page.name(), page);
+        pages.asMap().putIfAbsent(page.name(), page);
         inUse.put(page.name().collection(), true);
     }
 
@@ -68,7 +68,7 @@ final class PageCache implements CellObserver {
                 && written instanceof Cell.Live page
                 && inUse.asMap().containsKey(name.collection())
                 && name.matches(page.bytes())) {
-            pages.put(name, new Page(name, page.bytes()));
+            pages.asMap().putIfAbsent(name, new Page(name, page.bytes()));
         }
     }
 

@@ -50,14 +50,17 @@ final class PageFlusher {
             return;
         }
         Target target = new Target(key, root.id(), serial);
-        newestRoots.merge(
-                target, root, (known, added) -> added.nextPageNumber() < known.nextPageNumber() ? known : added);
-        store.cluster().loopOf(key).execute(() -> {
-            StoredRoot newest = newestRoots.remove(target);
-            if (newest != null) {
-                var unused = flush(key, serial, newest.inline());
+        newestRoots.compute(target, (same, known) -> {
+            if (known == null) {
+                store.cluster().loopOf(key).execute(() -> flushNewest(target));
             }
+            return known != null && root.nextPageNumber() < known.nextPageNumber() ? known : root;
         });
+    }
+
+    private void flushNewest(Target target) {
+        StoredRoot newest = Objects.requireNonNull(newestRoots.remove(target));
+        var unused = flush(target.key, target.serial, newest.inline());
     }
 
     /**

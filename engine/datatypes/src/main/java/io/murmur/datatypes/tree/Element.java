@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A key with its value, or with a reference to the page of a large value. */
+/**
+ * A key with its value, or with a reference to the page of a large value. Most decoded elements are only compared or
+ * written again, so they refer to their encoded bytes instead of copying them.
+ */
 final class Element implements Patch.Piece {
 
     /** The key of every element of a positional tree. */
@@ -13,28 +16,38 @@ final class Element implements Patch.Piece {
     private static final int LENGTH_FIELDS_BYTES = 3;
     private static final int REFERENCE_BYTES = 9;
 
-    private final byte[] key;
+    private final byte[] keyArray;
+    private final int keyOffset;
+    private final int keyLength;
+    private final int valueOffset;
     private final int valueLength;
     private final boolean isLarge;
 
     /** Empty once the value has a page. */
-    private byte[] value;
+    private byte[] valueArray;
 
     private @Nullable PageName page;
 
     Element(byte[] key, byte[] value, TreeShape shape) {
-        this.key = key;
-        this.value = value;
+        this.keyArray = key;
+        this.keyOffset = 0;
+        this.keyLength = key.length;
+        this.valueArray = value;
+        this.valueOffset = 0;
         this.valueLength = value.length;
         this.isLarge = value.length > shape.largeValueBytes();
     }
 
     /** Reads the output of {@link #write}. */
     Element(PageReader in) {
-        key = in.readBytes();
-        value = in.readBytes();
-        valueLength = value.length > 0 ? value.length : (int) in.readNumber();
-        isLarge = valueLength > value.length;
+        keyArray = in.array();
+        keyLength = in.skipBytes();
+        keyOffset = in.position() - keyLength;
+        int inlineLength = in.skipBytes();
+        valueOffset = in.position() - inlineLength;
+        valueLength = inlineLength > 0 ? inlineLength : (int) in.readNumber();
+        isLarge = valueLength > inlineLength;
+        valueArray = isLarge ? EMPTY : in.array();
         page = isLarge ? in.readReference() : null;
     }
 
@@ -57,12 +70,14 @@ final class Element implements Patch.Piece {
     /** Writes the key and the value. A large value is written as an empty one, followed by its length and page. */
     void write(PageWriter out, PageTable pages) {
         if (isLarge && page == null) {
-            page = pages.add(Page.contentOf(value), false);
-            value = EMPTY;
+            page = pages.add(Page.contentOf(valueArray), false);
+            valueArray = EMPTY;
         }
-        out.writeBytes(key);
-        out.writeBytes(value);
-        if (value.length == 0) {
+        out.writeBytes(keyArray, keyOffset, keyLength);
+        if (!isLarge && valueLength > 0) {
+            out.writeBytes(valueArray, valueOffset, valueLength);
+        } else {
+            out.writeBytes(EMPTY);
             out.writeNumber(valueLength);
         }
         if (page != null) {
@@ -71,11 +86,18 @@ final class Element implements Patch.Piece {
     }
 
     byte[] key() {
-        return key;
+        return new ByteRange(keyArray, keyOffset, keyOffset + keyLength).toArray();
     }
 
-    byte[] value(PageTable pages) {
-        return page == null ? value : pages.get(page).value();
+    /** Compares the key with another one in unsigned order. */
+    int compareKey(byte[] other) {
+        return Arrays.compareUnsigned(keyArray, keyOffset, keyOffset + keyLength, other, 0, other.length);
+    }
+
+    ByteRange value(PageTable pages) {
+        return page == null
+                ? new ByteRange(valueArray, valueOffset, valueOffset + valueLength)
+                : pages.get(page).value();
     }
 
     int valueLength() {
@@ -94,6 +116,7 @@ final class Element implements Patch.Piece {
 
     /** Returns the shortest prefix of the key that is greater than a preceding key; empty in a positional tree. */
     byte[] separatorAfter(byte[] precedingKey) {
+        byte[] key = key();
         return Arrays.copyOf(key, Arrays.mismatch(precedingKey, key) + 1);
     }
 
@@ -104,6 +127,6 @@ final class Element implements Patch.Piece {
 
     @Override
     public int bytes() {
-        return LENGTH_FIELDS_BYTES + key.length + (isLarge ? REFERENCE_BYTES : valueLength);
+        return LENGTH_FIELDS_BYTES + keyLength + (isLarge ? REFERENCE_BYTES : valueLength);
     }
 }

@@ -1,7 +1,6 @@
 package io.murmur.datatypes.tree;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -51,7 +50,7 @@ final class Leaf implements TreeNode {
         int high = elements.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            int order = Arrays.compareUnsigned(elements.get(middle).key(), key);
+            int order = elements.get(middle).compareKey(key);
             if (order == 0) {
                 return middle;
             } else if (order < 0) {

@@ -2,7 +2,6 @@ package io.murmur.datatypes.tree;
 
 import io.murmur.protocol.wire.WireReader;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +18,8 @@ public final class Page {
 
     /** Null until a lookup needs it. Several threads may build it, with the same result. */
     private volatile @Nullable PageIndex index;
+
+    private volatile boolean isVerified;
 
     /**
      * Creates a page.
@@ -85,9 +86,9 @@ public final class Page {
         return new PageReader(name.collection(), content, 0, content.length);
     }
 
-    byte[] value() {
+    ByteRange value() {
         verify();
-        return Arrays.copyOfRange(content, 1, content.length);
+        return new ByteRange(content, 1, content.length);
     }
 
     static byte[] contentOf(byte[] value) {
@@ -95,8 +96,11 @@ public final class Page {
     }
 
     private void verify() {
-        if (!name.matches(content)) {
-            throw new DamagedCollectionException(name + " has the wrong checksum");
+        if (!isVerified) {
+            if (!name.matches(content)) {
+                throw new DamagedCollectionException(name + " has the wrong checksum");
+            }
+            isVerified = true;
         }
     }
 }

@@ -54,6 +54,11 @@ final class PageReader {
         return rangeFrom(position() - length);
     }
 
+    /** Returns the array that is being read. */
+    byte[] array() {
+        return bytes;
+    }
+
     int position() {
         return in.position();
     }

@@ -27,6 +27,10 @@ final class PageWriter {
         out.writeBytes(bytes, Integer.MAX_VALUE);
     }
 
+    void writeBytes(byte[] array, int from, int length) {
+        out.writeRange(array, from, length);
+    }
+
     /** Like {@link #writeBytes}, for a byte string that may be long. */
     void writeRange(ByteRange bytes) {
         writeNumber(bytes.length());

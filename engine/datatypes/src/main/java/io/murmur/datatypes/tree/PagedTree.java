@@ -1,5 +1,6 @@
 package io.murmur.datatypes.tree;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -68,7 +69,17 @@ public final class PagedTree {
     }
 
     public byte[] valueAt(long rank) {
-        return elementAt(rank).value(pages);
+        return elementAt(rank).value(pages).toArray();
+    }
+
+    /** Like {@link #get}, but returns a read-only view of the value instead of a copy. */
+    public @Nullable ByteBuffer view(byte[] key) {
+        long rank = rank(key);
+        if (rank < 0) {
+            return null;
+        }
+        ByteRange value = elementAt(rank).value(pages);
+        return ByteBuffer.wrap(value.array(), value.from(), value.length()).slice().asReadOnlyBuffer();
     }
 
     Element elementAt(long rank) {
@@ -141,7 +152,7 @@ public final class PagedTree {
     /** Returns the entries of a range. Needs at most one fetch per level of the tree, and one for large values. */
     public List<TreeEntry> range(long from, long to) {
         return elements(from, to, true).stream()
-                .map(element -> new TreeEntry(element.key(), element.value(pages)))
+                .map(element -> new TreeEntry(element.key(), element.value(pages).toArray()))
                 .toList();
     }
 

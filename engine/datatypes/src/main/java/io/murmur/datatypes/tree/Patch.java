@@ -1,7 +1,6 @@
 package io.murmur.datatypes.tree;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -161,7 +160,7 @@ final class Patch {
         long rank = 0;
         for (Piece piece : pieces()) {
             if (piece instanceof Element element) {
-                int order = Arrays.compareUnsigned(element.key(), key);
+                int order = element.compareKey(key);
                 if (order >= 0) {
                     return order == 0 ? rank : -rank - 1;
                 }
