@@ -289,13 +289,21 @@ public final class SsTable {
     }
 
     /**
-     * Iterates all entries, to copy them into another SSTable. Reports keys that are out of order as damage, so that a
-     * corrupt file is quarantined and does not fail the writer's check.
+     * Iterates all entries, to copy some of them into another SSTable. Reports keys that are out of order as damage, so
+     * that a corrupt file is quarantined and does not fail the writer's check.
      */
     public Iterator<LazyEntry> iterateAll() {
+        return checkOrder(iterateFrom(SsTableKey.startOf(0), true));
+    }
+
+    /** Like {@link #iterateAll}, for a caller that loads every cell. It needs no lookup for each large one. */
+    public Iterator<LazyEntry> readAll() {
+        return checkOrder(lazyEntries(() -> cells.entrySet().iterator(), this::toEntry));
+    }
+
+    private Iterator<LazyEntry> checkOrder(Iterator<LazyEntry> entries) {
         AtomicReference<@Nullable Key> last = new AtomicReference<>();
-        // Every cell is needed, so one pass is cheaper than a lookup for each large one.
-        return Iterators.transform(lazyEntries(() -> cells.entrySet().iterator(), this::toEntry), entry -> {
+        return Iterators.transform(entries, entry -> {
             Key previous = last.getAndSet(entry.key());
             if (previous != null && previous.compareTo(entry.key()) >= 0) {
                 throw new UncheckedIOException(toIoException(number, new IllegalStateException("keys out of order")));
