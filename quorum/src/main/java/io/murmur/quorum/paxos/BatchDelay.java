@@ -1,12 +1,16 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.model.Key;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
 /**
  * Delays the next round of a busy key until the clients of the last round have sent their next operations, like the
  * commit delay of a database. Otherwise clients that wait for each reply form two groups that alternate, and each
  * operation waits for two rounds.
  *
- * <p>A delay lasts at most as long as the last round. If the clients do not return in that time, the following rounds
- * start immediately. Not thread-safe.
+ * <p>A delay lasts at most as long as the last round trip. If the clients do not return in that time, the key's next
+ * delays are skipped. Not thread-safe.
  */
 final class BatchDelay {
     /** A smaller batch says too little about the operations that will follow. */
@@ -17,13 +21,38 @@ final class BatchDelay {
     /** A delay has failed unless it collects this many operations for each one of the last round. */
     private static final double MIN_RETURNED_SHARE = 0.75;
 
-    private static final int ROUNDS_AFTER_FAILURE = 8;
+    private final Key key;
+    private final Failures failures;
 
     /** The queue length that ends the current delay, or 0 if there is none. */
     private int fullLength;
 
     private int minUsefulLength;
-    private int roundsToSkip;
+
+    /** Remembers the keys of a shard whose last delay has failed, even after their proposers have ended. */
+    static final class Failures {
+        private static final int SKIPPED_DELAYS = 8;
+        private static final int MAX_KEYS = 1024;
+
+        private final Map<Key, Integer> delaysToSkip = new LinkedHashMap<>();
+
+        private void add(Key key) {
+            delaysToSkip.put(key, SKIPPED_DELAYS);
+            if (delaysToSkip.size() > MAX_KEYS) {
+                delaysToSkip.remove(delaysToSkip.keySet().iterator().next());
+            }
+        }
+
+        /** Counts a delay, and returns whether to skip it. */
+        private boolean skipDelay(Key key) {
+            return delaysToSkip.computeIfPresent(key, (same, left) -> left == 0 ? null : left - 1) != null;
+        }
+    }
+
+    BatchDelay(Key key, Failures failures) {
+        this.key = key;
+        this.failures = failures;
+    }
 
     /**
      * Starts a delay after a round, if that is likely to enlarge the next batch.
@@ -33,29 +62,25 @@ final class BatchDelay {
      * @param queued the number of operations that are queued now
      * @return the maximum delay in nanoseconds, or 0 if the next round should start immediately
      */
-    long begin(int completed, int waiting, int queued, long roundNanos) {
-        if (roundsToSkip > 0) {
-            roundsToSkip--;
-            return 0;
-        }
+    long begin(int completed, int waiting, int queued, long roundTripNanos) {
         int expected = Math.min(waiting + completed, CasBatch.MAX_OPERATIONS);
-        if (completed < MIN_BATCH || queued >= expected || roundNanos == 0) {
+        if (completed < MIN_BATCH || queued >= expected || roundTripNanos == 0 || failures.skipDelay(key)) {
             return 0;
         }
         fullLength = expected;
         minUsefulLength = Math.min(expected, waiting + (int) (completed * MIN_RETURNED_SHARE));
-        return Math.min(roundNanos, MAX_NANOS);
+        return Math.min(roundTripNanos, MAX_NANOS);
     }
 
-    /** Returns whether the operation that has just been queued is the last one that a delay waits for. */
-    boolean isBatchFull(int queued) {
-        return queued == fullLength;
+    /** Returns whether a new operation ends the current delay. A transaction step holds other keys, and never waits. */
+    boolean isEndedBy(CasCall<?> call, int queued) {
+        return fullLength > 0 && (queued == fullLength || call.isTransactionStep());
     }
 
     /** Ends the current delay, if there is one. */
     void end(int queued) {
         if (fullLength > 0 && queued < minUsefulLength) {
-            roundsToSkip = ROUNDS_AFTER_FAILURE;
+            failures.add(key);
         }
         fullLength = 0;
     }

@@ -108,6 +108,7 @@ final class CasProposer implements PendingOperation {
     record Shared(
             PreparedBallot.Registry preparedBallots,
             CasFairness fairness,
+            BatchDelay.Failures failedDelays,
             BiConsumer<Key, TransactionLock> resolveLock,
             BiConsumer<Key, CasProposer> onEnd) {}
 
@@ -130,7 +131,7 @@ final class CasProposer implements PendingOperation {
     private final Consistency level;
     private final CasQueue queue;
     private final InDoubtProposals doubts = new InDoubtProposals();
-    private final BatchDelay delay = new BatchDelay();
+    private final BatchDelay delay;
     private final CasTimer timer;
     private TraceRecorder trace;
     private Phase phase = Phase.PAUSED;
@@ -161,6 +162,7 @@ final class CasProposer implements PendingOperation {
         this.key = key;
         this.level = level;
         this.queue = new CasQueue(context);
+        this.delay = new BatchDelay(key, shared.failedDelays());
         this.timer = new CasTimer(context, shared.fairness(), key);
         this.round = new CasRound(context, plan, level, 0);
         this.trace = first.trace();
@@ -200,7 +202,7 @@ final class CasProposer implements PendingOperation {
                 context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> expire(call)));
         if (blockingLock != null && call.canBypass(blockingLock)) {
             start();
-        } else if (delay.isBatchFull(queue.size())) {
+        } else if (delay.isEndedBy(call, queue.size())) {
             // The rest of a pipeline may arrive in this event-loop iteration.
             timer.after(0, this::start);
         }
@@ -756,7 +758,7 @@ final class CasProposer implements PendingOperation {
         }
         queue.removeCompleted();
         long delayNanos = delay.begin(all.size(), waiting, queue.size(), context.now() - round.startedNanos());
-        if (delayNanos > 0) {
+        if (delayNanos > 0 && !queue.hasTransactionStep()) {
             pause(delayNanos, this::start);
         } else {
             start();
