@@ -47,8 +47,10 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
         loopOf(key).run(() -> {
             QuorumShard quorum = router.shardOf(key).quorum();
             quorum.coordinate(request, clock.monotonicNanos(), Requester.INTERNAL, callback);
-            // New pages then share a packet and an fsync with the proposal of their root.
-            quorum.sendBatches();
+            if (request instanceof ClientRequest.PutAll) {
+                // New pages then share a packet and an fsync with the proposal of their root.
+                quorum.sendBatches();
+            }
         });
     }
 

@@ -169,6 +169,21 @@ class PageRulesTest {
     }
 
     @Test
+    void writesNoPageBeforeTheCommitAfterLosingAConflict() {
+        start(Mutant.NONE);
+        for (NodeId node : List.of(writer, writer, writer, reader, writer, writer)) {
+            // The writer's third change has prepared a ballot, which the reader's change preempts.
+            cluster.append(node, A, node.equals(writer) ? 10 : 7);
+            cluster.world().run(Duration.ofMillis(20));
+        }
+        cluster.world().run(Duration.ofMillis(100));
+        int committed = cluster.pages().size();
+
+        startAppendThatCannotCommit();
+        assertThat(cluster.pages()).hasSize(committed);
+    }
+
+    @Test
     void writesNoPageOfANewCollectionBeforeTheCommit() {
         start(Mutant.NONE);
         startAppendThatCannotCommit();

@@ -176,6 +176,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         /** Paxos may apply a function several times to one value. A run that was postponed would get no further. */
         private @Nullable PostponedRun postponed;
 
+        /** The root whose pages were written before its commit, if any. */
+        private @Nullable StoredRoot flushed;
+
         private record PostponedRun(TypedValue input, Update<Object> step) {}
 
         OneKey(AtomicExecutor operation, AtomicRequest.OneKey<R> request, Consumer<CasOutcome<R>> callback) {
@@ -220,6 +223,25 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
         @Override
         public Update<Object> applyToCell(Cell current, long wallMillis) {
+            Update<Object> step = run(current, wallMillis);
+            flushBeforeCommit(
+                    step instanceof Update.Put<Object> put && put.value().isPaged()
+                            ? StoredRoot.of(put.value())
+                            : null);
+            return step;
+        }
+
+        /** Writes the pages of a run's root. A rerun produces the same ones, unless another change came first. */
+        private void flushBeforeCommit(@Nullable StoredRoot root) {
+            PageFlusher flusher = operation.store().flusher();
+            if (flushed == null) {
+                flushed = root != null && flusher.startBeforeCommit(key, level, root) ? root : null;
+            } else if (root == null || !root.references().equals(flushed.references())) {
+                flusher.onProposalLost(key);
+            }
+        }
+
+        private Update<Object> run(Cell current, long wallMillis) {
             if (postponed != null
                     && current instanceof Cell.Live live
                     && live.value().equals(postponed.input())) {
@@ -238,9 +260,6 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                 RootAdmission.Change change = admission().newChange(false);
                 TypedValue value = change.admit(key, put.value(), current);
                 if (change.isReady()) {
-                    change.unflushed()
-                            .values()
-                            .forEach(root -> operation.store().flusher().startBeforeCommit(key, level, root));
                     return new Update.Put<>(
                             value, put.expiresAtMillis(), new WithPages(put.result(), change.unflushed()));
                 }

@@ -1,5 +1,7 @@
 package io.murmur.datatypes.page;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.murmur.cluster.Loop;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.InlinePage;
@@ -30,10 +32,17 @@ final class PageFlusher {
     /** The time without a flush after which a root is rewritten. Rewriting a hot root would abort transactions. */
     private static final Duration IDLE_TIME = Duration.ofMillis(500);
 
+    private static final Duration PAUSE_AFTER_LOSS = Duration.ofMinutes(10);
+    private static final int MAX_LOST_PROPOSALS = 4096;
+
     private final PageStore store;
     private final Map<Target, Flush> flushes = new ConcurrentHashMap<>();
 
     private final Map<Target, StoredRoot> newestRoots = new ConcurrentHashMap<>();
+
+    /** When each key last lost a proposal whose pages were written, on the monotonic clock. */
+    private final Cache<Key, Long> lostProposals =
+            CacheBuilder.newBuilder().maximumSize(MAX_LOST_PROPOSALS).build();
 
     private record Target(Key key, CollectionId id, Consistency serial) {}
 
@@ -43,7 +52,7 @@ final class PageFlusher {
 
     /**
      * Starts writing the inline pages of a committed root. Of the roots that arrive before the key's event loop gets to
-     * them, such as those of a batch, only the newest is flushed. It has all pages that are still reachable.
+     * them, such as those of a batch, only the one with the newest page is flushed.
      */
     void start(Key key, Consistency serial, StoredRoot root) {
         if (root.inlineBytes() == 0) {
@@ -64,14 +73,30 @@ final class PageFlusher {
     }
 
     /**
-     * Like {@link #start}, for a root that is about to be proposed. If the proposal fails, its pages become garbage. Does
-     * nothing unless a committed root of the collection was flushed recently, because the sweeper could delete a new
-     * collection's pages while its creation is being retried.
+     * Like {@link #start}, for a root that is about to be proposed. If the proposal fails, its pages become garbage.
+     * Only continues the flushes that a commit has started, because the sweeper could delete a new collection's pages
+     * while its creation is being retried.
+     *
+     * @return whether any page may be written
      */
-    void startBeforeCommit(Key key, Consistency serial, StoredRoot root) {
-        if (flushes.containsKey(new Target(key, root.id(), serial))) {
-            start(key, serial, root);
+    boolean startBeforeCommit(Key key, Consistency serial, StoredRoot root) {
+        if (root.inlineBytes() == 0 || !flushes.containsKey(new Target(key, root.id(), serial))) {
+            return false;
         }
+        Long lostNanos = lostProposals.getIfPresent(key);
+        if (lostNanos != null && store.clock().monotonicNanos() - lostNanos < PAUSE_AFTER_LOSS.toNanos()) {
+            return false;
+        }
+        start(key, serial, root);
+        return true;
+    }
+
+    /**
+     * Suspends {@link #startBeforeCommit} for a key whose pages were written in vain. Other pages now have their
+     * numbers, and only a 32-bit checksum distinguishes the two, so this must stay rare.
+     */
+    void onProposalLost(Key key) {
+        lostProposals.put(key, store.clock().monotonicNanos());
     }
 
     /** Writes pages of a collection that has a committed root. The future completes on the key's event loop. */

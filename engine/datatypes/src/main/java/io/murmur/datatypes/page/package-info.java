@@ -1,7 +1,7 @@
 /**
  * Stores the pages of large collections in the cluster (decision 0063). A
  * {@link io.murmur.datatypes.page.AtomicExecutor} fetches the pages that a command needs, {@code PageFlusher} writes
- * new ones after the commit, and {@link io.murmur.datatypes.page.PageSweeper} deletes unreachable ones.
+ * new ones as cells, and {@link io.murmur.datatypes.page.PageSweeper} deletes unreachable ones.
  * {@code AtomicAttempt} reruns the functions of atomic operations and transactions until they commit.
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.tree;
 
+import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -54,17 +55,26 @@ public final class Page {
         return in.references();
     }
 
-    /** Returns the number of elements in an intact page without decoding them; 0 unless the page is a leaf. */
-    public long elementCount() {
-        return content[0] == LEAF ? new WireReader(content, 1, content.length).readVarint() : 0;
+    /** Returns the number of elements without decoding them; 0 unless the page is a leaf. */
+    public int elementCount() {
+        return countAt(LEAF, 1);
     }
 
-    /** Returns the approximate memory of an intact page, including the index that a lookup adds to it. */
+    /** Returns the approximate memory of the page, including the index that a lookup adds to it. */
     public int heapBytes() {
-        int indexBytes = content[0] == BRANCH
-                ? (Integer.BYTES + Long.BYTES) * new WireReader(content, 2, content.length).readCount(content.length)
-                : Integer.BYTES * (int) elementCount();
-        return content.length + indexBytes;
+        return content.length + Integer.BYTES * elementCount() + (Integer.BYTES + Long.BYTES) * countAt(BRANCH, 2);
+    }
+
+    /** Reads a count from a page of one type. Returns 0 for any other page, even a malformed one from an upload. */
+    private int countAt(byte type, int offset) {
+        if (content.length <= offset || content[0] != type) {
+            return 0;
+        }
+        try {
+            return new WireReader(content, offset, content.length).readCount(content.length);
+        } catch (MalformedException e) {
+            return 0;
+        }
     }
 
     TreeNode node() {

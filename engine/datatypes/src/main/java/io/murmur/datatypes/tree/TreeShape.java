@@ -39,7 +39,7 @@ public record TreeShape(
 
     /**
      * Returns the maximum size of the changes that a branch page buffers. A larger buffer means fewer page writes. With
-     * its references, a branch of the default shape stays small enough for a write batch.
+     * short keys, a branch of the default shape stays below the 8 KiB up to which writes are batched.
      */
     int branchBufferBytes() {
         return pageBytes * 7 / 4;

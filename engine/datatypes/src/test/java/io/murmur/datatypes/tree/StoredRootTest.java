@@ -26,6 +26,14 @@ class StoredRootTest {
     }
 
     @Test
+    void malformedPageHasASize() {
+        PageName name = new PageName(TreeFixture.ID, 0, 0);
+        for (byte[] content : new byte[][] {{}, {Page.BRANCH}, {Page.LEAF, -1}, {Page.LEAF, -1, -1, -1, -1, 7}}) {
+            assertThat(new Page(name, content).heapBytes()).isEqualTo(content.length);
+        }
+    }
+
+    @Test
     void reportsEachDamagedOrMissingPage() {
         Map<PageName, byte[]> pages = fixture.disk().pages();
         assertThat(pages).hasSizeGreaterThan(SIZE / 2);
