@@ -144,9 +144,12 @@ final class ShardScans {
             }
             // After the last key read, the SSTables may hold cells that are not in memory.
             Key last = inTables.entries().getLast().key();
-            return memtables.mergeWith(inTables.entries(), slots.within(0, last.slot()), from, limit).stream()
-                    .takeWhile(entry -> entry.key().compareTo(last) <= 0)
-                    .toList();
+            List<KeyedCell> merged = memtables.mergeWith(inTables.entries(), slots.within(0, last.slot()), from, limit);
+            int end = merged.size();
+            while (merged.get(end - 1).key().compareTo(last) > 0) {
+                end--;
+            }
+            return merged.subList(0, end);
         }
 
         /** Completes the scan with the visible entries, or continues it if all entries found are hidden. */

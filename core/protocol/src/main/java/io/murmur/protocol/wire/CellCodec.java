@@ -103,7 +103,7 @@ public final class CellCodec {
      * Validates and interns a cache name, so that millions of keys share one string. A race between threads only causes
      * an extra lookup.
      */
-    private static String internCacheName(String read) {
+    public static String internCacheName(String read) {
         int index = read.hashCode() & (RECENT_NAMES.length - 1);
         String recent = RECENT_NAMES[index];
         if (recent != null && recent.equals(read)) {

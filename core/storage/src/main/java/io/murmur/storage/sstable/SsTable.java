@@ -252,12 +252,12 @@ public final class SsTable {
      */
     public Iterator<LazyEntry> iterateFrom(byte[] tableKey, boolean inclusive) {
         ConcurrentNavigableMap<byte[], byte[]> tail = cellsForLookup().tailMap(tableKey, inclusive);
+        SsTableKey.Decoder keys = new SsTableKey.Decoder();
         // Large cells are stored outside the B-tree nodes, so skipped entries need not be read.
         return stats.largestCellBytes() > SsTableWriter.LARGE_CELL_BYTES
                 ? lazyEntries(
-                        () -> tail.keySet().iterator(),
-                        key -> new LazyEntry(SsTableKey.keyOf(key), () -> loadCell(key)))
-                : lazyEntries(() -> tail.entrySet().iterator(), this::toEntry);
+                        () -> tail.keySet().iterator(), key -> new LazyEntry(keys.keyOf(key), () -> loadCell(key)))
+                : lazyEntries(() -> tail.entrySet().iterator(), entry -> toEntry(keys, entry));
     }
 
     /** Iterates over a cache's entries in some slots, after an encoded key; see {@link CacheIterator}. */
@@ -298,7 +298,8 @@ public final class SsTable {
 
     /** Like {@link #iterateAll}, for a caller that loads every cell. It needs no lookup for each large one. */
     public Iterator<LazyEntry> readAll() {
-        return checkOrder(lazyEntries(() -> cells.entrySet().iterator(), this::toEntry));
+        SsTableKey.Decoder keys = new SsTableKey.Decoder();
+        return checkOrder(lazyEntries(() -> cells.entrySet().iterator(), entry -> toEntry(keys, entry)));
     }
 
     private Iterator<LazyEntry> checkOrder(Iterator<LazyEntry> entries) {
@@ -312,9 +313,9 @@ public final class SsTable {
         });
     }
 
-    private LazyEntry toEntry(Map.Entry<byte[], byte[]> entry) {
+    private LazyEntry toEntry(SsTableKey.Decoder keys, Map.Entry<byte[], byte[]> entry) {
         byte[] row = entry.getValue();
-        return new LazyEntry(SsTableKey.keyOf(entry.getKey()), () -> readUnchecked(() -> cell(row)));
+        return new LazyEntry(keys.keyOf(entry.getKey()), () -> readUnchecked(() -> cell(row)));
     }
 
     private Cell loadCell(byte[] tableKey) {

@@ -2,6 +2,7 @@ package io.murmur.storage.sstable;
 
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.protocol.wire.CellCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -38,12 +39,25 @@ public final class SsTableKey {
         return of(slot, cache, KeyKind.ENTRY, new byte[0]);
     }
 
-    static Key keyOf(byte[] encoded) {
-        int kindAt = 2;
-        while (encoded[kindAt] > ' ') {
-            kindAt++;
+    /**
+     * Decodes the keys of one iteration. Interns their cache names, so that comparing or hashing a key need not read
+     * the name. Not thread-safe.
+     */
+    static final class Decoder {
+        private byte[] cacheBytes = {};
+        private String cache = "";
+
+        Key keyOf(byte[] encoded) {
+            int kindAt = 2;
+            while (encoded[kindAt] > ' ') {
+                kindAt++;
+            }
+            if (!Arrays.equals(encoded, 2, kindAt, cacheBytes, 0, cacheBytes.length)) {
+                cacheBytes = Arrays.copyOfRange(encoded, 2, kindAt);
+                cache = CellCodec.internCacheName(new String(cacheBytes, StandardCharsets.US_ASCII));
+            }
+            byte[] bytes = Arrays.copyOfRange(encoded, kindAt + 1, encoded.length);
+            return new Key(cache, KeyKind.of(encoded[kindAt]), bytes);
         }
-        String cache = new String(encoded, 2, kindAt - 2, StandardCharsets.US_ASCII);
-        return new Key(cache, KeyKind.of(encoded[kindAt]), Arrays.copyOfRange(encoded, kindAt + 1, encoded.length));
     }
 }

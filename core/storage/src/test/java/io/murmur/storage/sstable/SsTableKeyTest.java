@@ -26,10 +26,18 @@ class SsTableKeyTest {
 
     @Test
     void roundTripsKey() {
+        SsTableKey.Decoder decoder = new SsTableKey.Decoder();
         for (int i = 0; i < 1_000; i++) {
             Key key = anyKey();
-            assertThat(SsTableKey.keyOf(SsTableKey.of(key))).isEqualTo(key);
+            assertThat(decoder.keyOf(SsTableKey.of(key))).isEqualTo(key);
         }
+    }
+
+    @Test
+    void keysFromDifferentDecodersShareCacheName() {
+        byte[] encoded = SsTableKey.of(anyKey());
+        assertThat(new SsTableKey.Decoder().keyOf(encoded).cache())
+                .isSameAs(new SsTableKey.Decoder().keyOf(encoded).cache());
     }
 
     @Test
