@@ -53,7 +53,11 @@ public final class CasCoordinator {
         this.context = context;
         this.sendBatches = sendBatches;
         this.shared = new CasProposer.Shared(
-                new PreparedBallot.Registry(), new CasFairness(), new BatchDelay.Failures(), resolveLock, this::onProposerEnd);
+                new PreparedBallot.Registry(),
+                new CasFairness(),
+                new BatchDelay.Failures(),
+                resolveLock,
+                this::onProposerEnd);
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 

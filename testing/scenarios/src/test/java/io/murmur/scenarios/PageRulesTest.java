@@ -191,7 +191,8 @@ class PageRulesTest {
     }
 
     private void startAppendThatCannotCommit() {
-        cluster.drop((to, message) -> message instanceof PeerRequest.Accept accept && accept.key().equals(A));
+        cluster.drop((to, message) ->
+                message instanceof PeerRequest.Accept accept && accept.key().equals(A));
         cluster.world()
                 .runInProcess(writer, process -> cluster.startAppend((MurmurProcess) process, A, 30, outcome -> {}));
         cluster.run(1);

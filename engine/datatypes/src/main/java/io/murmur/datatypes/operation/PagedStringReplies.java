@@ -242,7 +242,8 @@ public final class PagedStringReplies {
 
         @Override
         public Update<OperationOutcome> apply(Cell.@Nullable Live current, long wallMillis) {
-            int expectedLength = Objects.requireNonNull(operation.expectedValue()).length();
+            int expectedLength =
+                    Objects.requireNonNull(operation.expectedValue()).length();
             if (current == null || StringValue.lengthOf(current.value()) != expectedLength) {
                 return operation.apply(current, wallMillis);
             }

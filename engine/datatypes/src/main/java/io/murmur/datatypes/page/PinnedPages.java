@@ -93,9 +93,8 @@ final class PinnedPages {
         return PageRequests.inSequence(
                         byCollection.values(),
                         group -> requests.read(keyOf(group.getFirst()).cache(), group, this::add, () -> false))
-                .thenApply(done -> !notFound.addAll(names.stream()
-                        .filter(name -> !pages.containsKey(name))
-                        .toList()));
+                .thenApply(done -> !notFound.addAll(
+                        names.stream().filter(name -> !pages.containsKey(name)).toList()));
     }
 
     private void add(Page page) {

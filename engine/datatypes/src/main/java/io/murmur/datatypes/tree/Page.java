@@ -12,8 +12,6 @@ public final class Page {
     static final byte BRANCH = 2;
     static final byte VALUE = 3;
 
-    
-
     private final PageName name;
     private final byte[] content;
 

@@ -79,7 +79,9 @@ public final class PagedTree {
             return null;
         }
         ByteRange value = elementAt(rank).value(pages);
-        return ByteBuffer.wrap(value.array(), value.from(), value.length()).slice().asReadOnlyBuffer();
+        return ByteBuffer.wrap(value.array(), value.from(), value.length())
+                .slice()
+                .asReadOnlyBuffer();
     }
 
     Element elementAt(long rank) {
@@ -152,7 +154,8 @@ public final class PagedTree {
     /** Returns the entries of a range. Needs at most one fetch per level of the tree, and one for large values. */
     public List<TreeEntry> range(long from, long to) {
         return elements(from, to, true).stream()
-                .map(element -> new TreeEntry(element.key(), element.value(pages).toArray()))
+                .map(element ->
+                        new TreeEntry(element.key(), element.value(pages).toArray()))
                 .toList();
     }
 

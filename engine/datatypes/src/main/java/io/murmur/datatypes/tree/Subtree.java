@@ -118,7 +118,6 @@ final class Subtree {
             PageName name = pages.add(out.toByteArray(), !out.references().isEmpty());
             stored = new Stored(name, out.totalBytes(), new Patch(count));
             node = null;
-            
         }
     }
 
@@ -139,7 +138,8 @@ final class Subtree {
 
     private StoredNode storedNode(Stored source, PageTable pages) {
         if (storedNode == null) {
-            storedNode = new StoredNode(pages.get(source.page()), height, source.patch().storedCount());
+            storedNode = new StoredNode(
+                    pages.get(source.page()), height, source.patch().storedCount());
         }
         return storedNode;
     }

@@ -54,7 +54,9 @@ class EntryStreamTest {
                 pagesRead = cache.pages().size();
                 return result;
             } catch (MissingPages e) {
-                e.names().forEach(name -> cache.pages().put(name, requireNonNull(disk.pages().get(name))));
+                e.names()
+                        .forEach(name -> cache.pages()
+                                .put(name, requireNonNull(disk.pages().get(name))));
             }
         }
     }

@@ -69,7 +69,10 @@ final class TreeFixture {
                 return operation.apply(Root.decode(root, cache));
             } catch (MissingPages e) {
                 for (PageName name : e.names()) {
-                    assertThat(cache.pages().put(name, Objects.requireNonNull(disk.pages().get(name))))
+                    assertThat(cache.pages()
+                                    .put(
+                                            name,
+                                            Objects.requireNonNull(disk.pages().get(name))))
                             .isNull();
                 }
             }
