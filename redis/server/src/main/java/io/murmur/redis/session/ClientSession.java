@@ -99,7 +99,7 @@ public final class ClientSession {
          * Resolves a command issued by a script, and checks the user's permissions.
          *
          * @param cache the cache of the script's keys
-         * @throws CommandException if the command is invalid or not permitted
+         * @throws io.murmur.redis.resp.CommandException if the command is invalid or not permitted
          */
         ResolvedCommand resolve(CommandRequest request, CacheSettings cache);
 
