@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.hyperloglog.CorruptRegistersException;
 import io.murmur.datatypes.hyperloglog.HyperLogLog;
 import io.murmur.model.Cell;
@@ -24,7 +25,14 @@ final class HyperLogLogCommands implements CommandGroup {
     /** Bounds the event-loop time of a union, which visits 16,384 registers for each key. */
     private static final int MAX_KEYS = 10_000;
 
+    /** Exceeds the length of any intact HyperLogLog. */
+    private static final int MAX_BYTES = 64 << 10;
+
+    private static final String CORRUPT = "INVALIDOBJ Corrupted HLL object detected";
+
     private final Keyspace keyspace;
+
+    private record Decoded(Cell.@Nullable Live cell, HyperLogLog sketch) {}
 
     HyperLogLogCommands(Keyspace keyspace) {
         this.keyspace = keyspace;
@@ -59,7 +67,7 @@ final class HyperLogLogCommands implements CommandGroup {
     private void add(CommandCall call) {
         List<byte[]> elements = call.request().arguments(2);
         update(call, 1, (current, now) -> {
-            HyperLogLog sketch = decode(current);
+            HyperLogLog sketch = decode(call, call.request().argument(1), current);
             boolean isChanged = current == null;
             for (byte[] element : elements) {
                 isChanged |= sketch.add(element);
@@ -70,15 +78,18 @@ final class HyperLogLogCommands implements CommandGroup {
 
     private void count(CommandCall call) {
         if (call.request().size() > 2) {
-            keyspace.getAll(
+            List<byte[]> keys = sourceKeys(call, 1);
+            keyspace.readAll(
                     call,
-                    sourceKeys(call, 1),
-                    (List<Cell.@Nullable Live> found) ->
-                            call.reply(Reply.number(checked(() -> HyperLogLog.countUnion(decodeAll(found))))));
+                    keys,
+                    found -> Reply.number(checked(() -> HyperLogLog.countUnion(decodeAll(call, keys, found)))),
+                    call::reply);
             return;
         }
-        keyspace.get(call, call.request().argument(1), found -> {
-            HyperLogLog sketch = decode(found);
+        byte[] key = call.request().argument(1);
+        keyspace.read(call, key, found -> new Decoded(found, decode(call, key, found)), decoded -> {
+            Cell.Live found = decoded.cell();
+            HyperLogLog sketch = decoded.sketch();
             boolean isStale = found != null && !sketch.hasCachedCount();
             Reply count = Reply.number(checked(sketch::count));
             if (!isStale) {
@@ -97,12 +108,13 @@ final class HyperLogLogCommands implements CommandGroup {
     }
 
     private void merge(CommandCall call) {
+        List<byte[]> keys = sourceKeys(call, 2);
         keyspace.getAll(
                 call,
-                sourceKeys(call, 2),
+                keys,
                 (List<Cell.@Nullable Live> sources) -> update(call, 1, (current, now) -> {
-                    HyperLogLog sketch = decode(current);
-                    sketch.merge(decodeAll(sources));
+                    HyperLogLog sketch = decode(call, call.request().argument(1), current);
+                    sketch.merge(decodeAll(call, keys, sources));
                     return put(call, current, now, sketch, Reply.OK);
                 }));
     }
@@ -113,7 +125,7 @@ final class HyperLogLogCommands implements CommandGroup {
             if (current == null) {
                 throw new CommandException("ERR The specified key does not exist");
             }
-            HyperLogLog sketch = decode(current);
+            HyperLogLog sketch = decode(call, request.argument(2), current);
             if (request.is(1, "ENCODING")) {
                 return new Update.Keep<>(new Reply.Simple(sketch.isDense() ? "dense" : "sparse"));
             }
@@ -152,16 +164,33 @@ final class HyperLogLogCommands implements CommandGroup {
         return StringUpdates.putKeepingTtl(current, nowMillis, Expiry.of(call.cache()), sketch.encode(), reply);
     }
 
-    private static HyperLogLog decode(Cell.@Nullable Live cell) {
-        HyperLogLog sketch = cell == null ? HyperLogLog.empty() : HyperLogLog.decode(StringUpdates.flatBytes(cell));
+    private HyperLogLog decode(CommandCall call, byte[] key, Cell.@Nullable Live cell) {
+        if (cell == null) {
+            return HyperLogLog.empty();
+        }
+        if (!StringUpdates.isPaged(cell)) {
+            return decode(StringUpdates.flatBytes(cell));
+        }
+        StringValue string = StringValue.of(cell, keyspace.pages(call, key));
+        HyperLogLog sketch = decode(string.read(0, Math.min(string.size(), MAX_BYTES)));
+        if (string.size() > MAX_BYTES) {
+            throw new CommandException(CORRUPT);
+        }
+        return sketch;
+    }
+
+    private static HyperLogLog decode(byte[] string) {
+        HyperLogLog sketch = HyperLogLog.decode(string);
         if (sketch == null) {
             throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
         }
         return sketch;
     }
 
-    private static List<HyperLogLog> decodeAll(List<Cell.@Nullable Live> cells) {
-        return cells.stream().map(HyperLogLogCommands::decode).toList();
+    private List<HyperLogLog> decodeAll(CommandCall call, List<byte[]> keys, List<Cell.@Nullable Live> cells) {
+        return IntStream.range(0, keys.size())
+                .mapToObj(i -> decode(call, keys.get(i), cells.get(i)))
+                .toList();
     }
 
     /** Runs an operation, and converts corrupt registers to Redis' error. */
@@ -169,7 +198,7 @@ final class HyperLogLogCommands implements CommandGroup {
         try {
             return operation.get();
         } catch (CorruptRegistersException e) {
-            throw new CommandException("INVALIDOBJ Corrupted HLL object detected");
+            throw new CommandException(CORRUPT);
         }
     }
 }

@@ -136,6 +136,15 @@ class PagedStringCommandsTest {
         assertThat(run(command)).startsWith("(error)").contains("64 MiB");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {40_000, 100_000_000})
+    void paddedHyperLogLogIsCorrupt(int length) {
+        run("PFADD h a; SETRANGE h " + length + " x");
+        for (String command : List.of("PFCOUNT h", "PFCOUNT other h", "PFMERGE other h")) {
+            assertThat(run(command)).contains("INVALIDOBJ");
+        }
+    }
+
     @Test
     void pagedStringBehavesLikeItsFlatCopy() {
         String text = fill("paged", 100_000);
