@@ -242,7 +242,7 @@ async function main() {
     for (;;) {
       const enough = libraries.map(({ rounds }) => Math.max(rounds, COLD_ROUNDS) + ROUNDS);
       const late = () => libraries.filter(({ rounds }, number) => rounds < enough[number]);
-      await until(() => late().map(({ name, failures }) => `${name} goes on: ${failures.at(-1)?.stack}`).join('\n'), () => !late().length);
+      await until(() => late().map(({ name, rounds, failures }) => `${name} after ${rounds} rounds: ${failures.at(-1)?.stack}`).join('\n'), () => !late().length);
       // Faults can start as soon as WORKING is printed.
       disturbed = true;
       console.log('WORKING');

@@ -158,10 +158,18 @@ def tasks(servers):
     process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL)
     app = broker(*servers[0])
 
+    def wait_for(result):
+        try:
+            return result.get(timeout=10)
+        except celery.exceptions.TimeoutError:
+            # After a disconnect, Celery reads the stored results and only then subscribes again. It misses a result
+            # that arrives in between, until the next call reads it.
+            return result.get(timeout=MINUTE)
+
     def done(name, number):
         assert process.poll() is None, "the worker has ended"
         results = [app.send_task("add", (number, part), queue=queue) for part in range(3)]
-        equal([result.get(timeout=MINUTE) for result in results], [number + part for part in range(3)])
+        equal([wait_for(result) for result in results], [number + part for part in range(3)])
 
     return done
 
