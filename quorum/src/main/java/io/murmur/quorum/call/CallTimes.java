@@ -115,14 +115,16 @@ public final class CallTimes {
 
     /**
      * Returns the request's origin, marked as a possible retry if the request arrived late. Its client may have resent
-     * it to another node meanwhile, for example while this node was stalled.
+     * it to another node meanwhile, for example while this node was stalled. A node that has just started may hold a
+     * request while it checks its clock. That clock may be behind, so the version does not show this delay.
      */
     public @Nullable IdempotencyKey markRetryIfDelayed(@Nullable IdempotencyKey clientOrigin) {
-        return clientOrigin == null
-                        || clientOrigin.isRetry()
-                        || clock.wallMillis() - clientOrigin.version().wallMillis() < POSSIBLE_RETRY_AGE_MILLIS
-                ? clientOrigin
-                : new IdempotencyKey(clientOrigin.version(), clientOrigin.sinceNanos(), true);
+        if (clientOrigin == null || clientOrigin.isRetry()) {
+            return clientOrigin;
+        }
+        boolean isDelayed = clock.wallMillis() - clientOrigin.version().wallMillis() >= POSSIBLE_RETRY_AGE_MILLIS
+                || clock.monotonicNanos() - clientOrigin.sinceNanos() > MIN_CLIENT_RETRY_NANOS;
+        return isDelayed ? new IdempotencyKey(clientOrigin.version(), clientOrigin.sinceNanos(), true) : clientOrigin;
     }
 
     /**
