@@ -86,6 +86,19 @@ class SimulationTest {
         assertPasses(CHANGES, 251, 251);
     }
 
+    /** In this seed a node holds a write while it checks its clock, and the client's retry is overwritten meanwhile. */
+    @Test
+    void writeThatWaitedForTheClockCheckIsNotAppliedAgain() {
+        assertPasses(new Run(Scenario.ATOMIC, 0, 0), 213, 213);
+    }
+
+    /** In this seed a transaction writes pages ahead for one key, and its rerun creates a collection at another. */
+    @Test
+    @Tag("slow")
+    void rerunMayCreateItsCollectionAtAnotherKey() {
+        assertPasses(new Run(Scenario.COLLECTIONS, 0, 0), 12, 12);
+    }
+
     /** A node's counters start at zero after each crash, so one seed can show very few. */
     @Test
     @Tag("slow")

@@ -442,6 +442,13 @@ public final class AtomicExecutor implements PageSource {
         unpin();
     }
 
+    /** Makes the next run create its collections with new ids. */
+    void discardIds() {
+        if (ids != null) {
+            ids.startRun(false);
+        }
+    }
+
     boolean hasCreated(CollectionId id) {
         return ids != null && ids.contains(id);
     }

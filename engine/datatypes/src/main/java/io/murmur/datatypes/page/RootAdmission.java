@@ -163,6 +163,11 @@ final class RootAdmission {
             CollectionId id = next.root.id();
             boolean isUploaded = previous == null && (leased.containsKey(id) || !operation.hasCreated(id));
             if (isUploaded && !Objects.equals(next.key, leased.get(id))) {
+                if (operation.hasCreated(id)) {
+                    // An earlier run has written pages ahead under this id, and its owner record names another key.
+                    operation.discardIds();
+                    throw new RunResult.Restart(() -> CompletableFuture.completedFuture(null)).toException();
+                }
                 work.add(() -> requests.get()
                         .renewUpload(next.key, id, level, newLease())
                         .thenRun(() -> leased.put(id, next.key)));
