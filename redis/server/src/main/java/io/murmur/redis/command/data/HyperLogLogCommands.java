@@ -82,7 +82,8 @@ final class HyperLogLogCommands implements CommandGroup {
             keyspace.readAll(
                     call,
                     keys,
-                    found -> Reply.number(checked(() -> HyperLogLog.countUnion(decodeAll(call, keys, found)))),
+                    (List<Cell.@Nullable Live> found) ->
+                            Reply.number(checked(() -> HyperLogLog.countUnion(decodeAll(call, keys, found)))),
                     call::reply);
             return;
         }
