@@ -13,12 +13,12 @@ import java.util.Map;
  * delays are skipped. Not thread-safe.
  */
 final class BatchDelay {
-    /** A smaller batch says too little about the operations that will follow. */
+    /** The minimum number of operations in a round after which the next round is delayed. */
     private static final int MIN_BATCH = 4;
 
     private static final long MAX_NANOS = 5_000_000;
 
-    /** A delay has failed unless it collects this many operations for each one of the last round. */
+    /** A delay fails if fewer operations arrive than this fraction of the last round's. */
     private static final double MIN_RETURNED_SHARE = 0.75;
 
     private final Key key;

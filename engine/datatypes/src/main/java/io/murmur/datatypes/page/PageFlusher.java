@@ -92,7 +92,7 @@ final class PageFlusher {
     }
 
     /**
-     * Suspends {@link #startBeforeCommit} for a key whose pages were written in vain. Other pages now have their
+     * Suspends {@link #startBeforeCommit} for a key after a failed proposal. The winner's pages have the same
      * numbers, and only a 32-bit checksum distinguishes the two, so this must stay rare.
      */
     void onProposalLost(Key key) {

@@ -38,7 +38,7 @@ final class Subtree {
     /** The current content, or null if the subtree has not been opened. */
     private @Nullable TreeNode node;
 
-    /** The page of a closed subtree, once it has been read. */
+    /** Searches the page of a closed subtree. Null before the first lookup. */
     private @Nullable StoredNode storedNode;
 
     private int closedLookups;
