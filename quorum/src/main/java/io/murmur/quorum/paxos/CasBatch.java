@@ -164,8 +164,9 @@ final class CasBatch {
     /** Applies or fails an operation. Returns false if it must wait for a later batch instead. */
     private boolean apply(CasCall<?> call, long nowNanos) {
         Cell.Live held = Cell.visible(state, wallMillis);
+        boolean isLast = call == queue.last() || applied.size() == MAX_OPERATIONS - 1;
         Applied<?> operation =
-                call.apply(Cell.valueOrTombstone(state, wallMillis), wallMillis, nowNanos, context.times());
+                call.apply(Cell.valueOrTombstone(state, wallMillis), isLast, wallMillis, nowNanos, context.times());
         Failure rejection = !call.isTransactionStep() && operation.step() instanceof UpdateFunction.Update.Put<?> put
                 ? context.limits().replacementRejection(call.trace().key(), put.value(), held)
                 : null;

@@ -151,7 +151,8 @@ public final class CasCall<R> {
      * Applies the operation to the current cell, and returns the tentative result. Discards the change if the operation
      * has no id for deduplication and {@linkplain CallTimes#mayStart its client may have retried it}.
      */
-    Applied<R> apply(Cell current, long wallMillis, long nowNanos, CallTimes times) {
+    Applied<R> apply(Cell current, boolean isLastInBatch, long wallMillis, long nowNanos, CallTimes times) {
+        change.beforeRun(isLastInBatch);
         UpdateFunction.Update<R> step =
                 change.usesStoredForm() ? change.applyToCell(current, wallMillis) : applyToValue(current, wallMillis);
         // A result that is not final leads to a new submission, which would count as a fresh request.

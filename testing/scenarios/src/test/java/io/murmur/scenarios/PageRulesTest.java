@@ -5,6 +5,7 @@ import static io.murmur.scenarios.PagedCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.datatypes.page.OwnerRecord;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -134,15 +136,9 @@ class PageRulesTest {
         startWithList(Mutant.NONE);
         List<Object> requests = new ArrayList<>();
         cluster.hold(request -> !requests.add(request));
-        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
-        cluster.world().runInProcess(writer, process -> {
-            for (int i = 0; i < 5; i++) {
-                cluster.startAppend((MurmurProcess) process, A, 3, outcomes::add);
-            }
-        });
+        appendConcurrently(5, 3);
         cluster.run(2);
 
-        assertThat(outcomes).hasSize(5).hasOnlyElementsOfType(CasOutcome.Done.class);
         // The first change is committed alone, and the others queue behind it.
         assertThat(requests).filteredOn(ClientRequest.PutAll.class::isInstance).hasSize(2);
         assertThat(StoredRoot.of(cluster.root(reader, A).value()).inlinePages()).isEmpty();
@@ -181,6 +177,57 @@ class PageRulesTest {
 
         startAppendThatCannotCommit();
         assertThat(cluster.pages()).hasSize(committed);
+    }
+
+    @Test
+    void rerunInALargerBatchCreatesTheSamePages() {
+        start(Mutant.NONE);
+        for (int i = 0; i < 3; i++) {
+            cluster.append(writer, A, 10);
+            cluster.world().run(Duration.ofMillis(20));
+        }
+        // Preempts the writer's prepared ballot without changing the list, so the first append runs again.
+        resultOf(cluster.change(
+                reader,
+                A,
+                pages -> (cell, now) -> new UpdateFunction.Update.Put<>(
+                        Objects.requireNonNull(cell).value(), Cell.NEVER, true)));
+        appendConcurrently(2, 3);
+        int committed = cluster.pages().size();
+
+        startAppendThatCannotCommit();
+        assertThat(cluster.pages()).hasSizeGreaterThan(committed);
+    }
+
+    @Test
+    void batchCreatesFewerPagesThanItsChangesWouldAlone() {
+        startWithList(Mutant.NONE);
+        long start = nextPageNumber();
+        for (int i = 0; i < 20; i++) {
+            cluster.append(writer, A, 1);
+        }
+        long middle = nextPageNumber();
+        for (int i = 0; i < 4; i++) {
+            appendConcurrently(5, 1);
+        }
+
+        assertThat(nextPageNumber() - middle).isPositive().isLessThan(middle - start);
+        assertThat(cluster.audit()).isEmpty();
+    }
+
+    private long nextPageNumber() {
+        return StoredRoot.of(cluster.root(writer, A).value()).nextPageNumber();
+    }
+
+    private void appendConcurrently(int appends, int elements) {
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        cluster.world().runInProcess(writer, process -> {
+            for (int i = 0; i < appends; i++) {
+                cluster.startAppend((MurmurProcess) process, A, elements, outcomes::add);
+            }
+        });
+        cluster.world().run(Duration.ofMillis(150));
+        assertThat(outcomes).hasSize(appends).hasOnlyElementsOfType(CasOutcome.Done.class);
     }
 
     @Test

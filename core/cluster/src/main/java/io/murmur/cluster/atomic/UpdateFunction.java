@@ -67,6 +67,12 @@ public interface UpdateFunction<R> {
         return false;
     }
 
+    /**
+     * Announces a run, and whether other operations follow it in the same batch. A function may then leave work that
+     * does not affect its result, such as reorganizing the value, to the last one.
+     */
+    default void beforeRun(boolean isLastInBatch) {}
+
     /** Returns the tags of the value that this function stores. By default an entry keeps its current tags. */
     default List<TagGeneration> nextTags(List<TagGeneration> current) {
         return current;

@@ -58,24 +58,27 @@ final class PagedScores implements ScoreLayout {
 
     @Override
     public @Nullable Double score(BinaryString member) {
-        byte[] value = byName.get(NameKey.of(member));
+        return score(NameKey.of(member));
+    }
+
+    private @Nullable Double score(byte[] nameKey) {
+        byte[] value = byName.get(nameKey);
         return value == null ? null : (Double) ByteBuffer.wrap(value).getDouble();
     }
 
     @Override
     public @Nullable Double put(BinaryString member, double score) {
-        Double previous = score(member);
-        if (previous != null && previous == score) {
+        byte[] nameKey = NameKey.of(member);
+        Double previous = score(nameKey);
+        byte[] key = scoreKey(new Scored(member, score));
+        if (previous == null) {
+            byScore.put(key, Trees.NO_VALUE);
+        } else if (previous != score) {
+            byScore.replace(scoreKey(new Scored(member, previous)), key, Trees.NO_VALUE);
+        } else {
             return previous;
         }
-        byte[] key = scoreKey(new Scored(member, score));
-        if (previous != null) {
-            byte[] previousKey = scoreKey(new Scored(member, previous));
-            byScore.prefetch(List.of(previousKey, key), false);
-            byScore.remove(previousKey);
-        }
-        byScore.put(key, Trees.NO_VALUE);
-        byName.put(NameKey.of(member), scoreValue(score));
+        byName.put(nameKey, scoreValue(score));
         return previous;
     }
 

@@ -281,12 +281,17 @@ final class PagedString {
     /** Returns the rank of the edit that contains an offset, or else of the first entry after that offset. */
     private long firstEditReaching(int offset) {
         long rank = tree.lowerBound(editKey(offset));
-        return rank > 0 && isEdit(tree.keyAt(rank - 1)) && editAt(rank - 1).to > offset ? rank - 1 : rank;
+        Cursor previous = tree.descending(rank - 1);
+        return previous.next() && isEdit(previous.key()) && spanOf(previous).to > offset ? rank - 1 : rank;
     }
 
     private Span editAt(long rank) {
         Cursor edit = tree.ascending(rank);
         edit.next();
+        return spanOf(edit);
+    }
+
+    private static Span spanOf(Cursor edit) {
         int from = offsetOf(edit.key());
         return new Span(from, from + edit.valueLength());
     }

@@ -155,6 +155,10 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         return roots;
     }
 
+    final boolean hasRun() {
+        return hasRun;
+    }
+
     final void startRun(int maxElements) {
         operation.startRun(hasRun, maxElements);
         hasRun = true;
@@ -213,6 +217,14 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
         private TransactionRun.Task<R> task() {
             return OneKeyTask.asTask(key, (UpdateFunction<R>) function);
+        }
+
+        /** Keeps the position of the first run, so that a rerun produces the pages that may have been written. */
+        @Override
+        public void beforeRun(boolean isLastInBatch) {
+            if (!hasRun()) {
+                operation.setLastInBatch(isLastInBatch);
+            }
         }
 
         @Override

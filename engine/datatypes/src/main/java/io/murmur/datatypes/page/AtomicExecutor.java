@@ -75,6 +75,7 @@ public final class AtomicExecutor implements PageSource {
 
     private int maxElements = UNLIMITED;
     private int lookups;
+    private boolean isLastInBatch = true;
 
     /** The command that uses an operation. Thread-safe. */
     public interface Caller extends Requester {
@@ -105,7 +106,8 @@ public final class AtomicExecutor implements PageSource {
 
             @Override
             public TreeShape shape() {
-                return hasTags(key) ? store.shape().withFlatStrings() : store.shape();
+                TreeShape shape = isLastInBatch ? store.shape() : store.shape().withLargerRoot();
+                return hasTags(key) ? shape.withFlatStrings() : shape;
             }
 
             @Override
@@ -437,7 +439,13 @@ public final class AtomicExecutor implements PageSource {
         }
     }
 
+    /** Records whether the current request is the last of its batch, which creates the pages for all. */
+    void setLastInBatch(boolean isLast) {
+        isLastInBatch = isLast;
+    }
+
     void endRequest() {
+        isLastInBatch = true;
         startRun(false, UNLIMITED);
         unpin();
     }

@@ -45,7 +45,7 @@ public final class PagedTree {
 
     /** Returns the rank of a key, or {@code -lowerBound(key) - 1} if it is absent. */
     public long rank(byte[] key) {
-        return top.node().rank(key, pages);
+        return top.rank(key);
     }
 
     /** Returns the number of smaller keys. */
@@ -93,12 +93,28 @@ public final class PagedTree {
         long rank = rank(key);
         if (rank >= 0) {
             top.replace(rank, new Element(key, value, pages.shape()));
-        } else if (-rank - 1 == size()) {
-            append(key, value);
         } else {
-            top.insert(-rank - 1, new Element(key, value, pages.shape()));
+            insertKey(-rank - 1, key, value);
         }
         return rank < 0;
+    }
+
+    /** Replaces the entry of an existing key with that of an absent one. Needs one fetch per level for both. */
+    public void replace(byte[] oldKey, byte[] key, byte[] value) {
+        long[] ranks = ranks(List.of(oldKey, key), false);
+        long oldRank = ranks[0];
+        long rank = -ranks[1] - 1;
+        insertKey(rank, key, value);
+        long movedRank = oldRank < rank ? oldRank : oldRank + 1;
+        removeRange(movedRank, movedRank + 1);
+    }
+
+    private void insertKey(long rank, byte[] key, byte[] value) {
+        if (rank == size()) {
+            append(key, value);
+        } else {
+            top.insert(rank, new Element(key, value, pages.shape()));
+        }
     }
 
     /**
@@ -175,10 +191,17 @@ public final class PagedTree {
      * @param withValues whether the pages of large values are needed too
      */
     public void prefetch(Collection<byte[]> keys, boolean withValues) {
+        ranks(keys, withValues);
+    }
+
+    private long[] ranks(Collection<byte[]> keys, boolean withValues) {
         Set<PageName> missing = new LinkedHashSet<>();
+        long[] ranks = new long[keys.size()];
+        int found = 0;
         for (byte[] key : keys) {
             try {
                 long rank = rank(key);
+                ranks[found++] = rank;
                 if (withValues && rank >= 0) {
                     elementAt(rank).probeValue(pages, missing);
                 }
@@ -187,6 +210,7 @@ public final class PagedTree {
             }
         }
         MissingPages.throwIfAny(missing);
+        return ranks;
     }
 
     /** Like {@link #prefetch}, for ranks. */

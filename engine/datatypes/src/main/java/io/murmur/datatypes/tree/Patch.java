@@ -47,7 +47,7 @@ final class Patch {
     /** Null once the pieces have been decoded, and in a new patch. */
     private @Nullable Encoded encoded;
 
-    private record Encoded(CollectionId collection, ByteRange bytes, boolean hasReferences) {}
+    private record Encoded(CollectionId collection, ByteRange bytes, boolean mayHaveReferences) {}
 
     /** Creates a patch without changes. */
     Patch(long storedCount) {
@@ -76,6 +76,14 @@ final class Patch {
                 in.collection(), in.rangeFrom(start), in.references().size() > earlierReferences);
     }
 
+    /** Wraps the output of {@link #write} without reading it, given the number of elements after the changes. */
+    Patch(CollectionId collection, ByteRange encoding, long storedCount, long count) {
+        this.storedCount = storedCount;
+        this.count = count;
+        this.bytes = encoding.length();
+        this.encoded = new Encoded(collection, encoding, true);
+    }
+
     private List<Piece> pieces() {
         if (pieces == null) {
             pieces = encoded == null
@@ -93,7 +101,7 @@ final class Patch {
     }
 
     void write(PageWriter out, PageTable pages) {
-        if (encoded != null && !encoded.hasReferences()) {
+        if (encoded != null && !encoded.mayHaveReferences()) {
             out.writeEncoded(encoded.bytes());
             return;
         }
@@ -157,20 +165,37 @@ final class Patch {
      */
     long rank(byte[] key, long storedRank) {
         long lowerBound = storedRank >= 0 ? storedRank : -storedRank - 1;
+        List<Piece> all = pieces();
+        int index = countBefore(key, lowerBound);
         long rank = 0;
-        for (Piece piece : pieces()) {
-            if (piece instanceof Element element) {
-                int order = element.compareKey(key);
-                if (order >= 0) {
-                    return order == 0 ? rank : -rank - 1;
-                }
-            } else if (piece instanceof Slice slice && lowerBound < slice.to()) {
-                rank += Math.max(0, lowerBound - slice.from());
-                return storedRank >= slice.from() ? rank : -rank - 1;
-            }
-            rank += piece.count();
+        for (int i = 0; i < index; i++) {
+            rank += all.get(i).count();
         }
-        return -rank - 1;
+        Piece next = index < all.size() ? all.get(index) : null;
+        if (next instanceof Slice slice) {
+            rank += Math.max(0, lowerBound - slice.from());
+            return storedRank >= slice.from() ? rank : -rank - 1;
+        }
+        return next instanceof Element element && element.compareKey(key) == 0 ? rank : -rank - 1;
+    }
+
+    /** Returns the number of pieces that precede a key, given the number of stored elements that do. */
+    private int countBefore(byte[] key, long storedBefore) {
+        List<Piece> all = pieces();
+        int low = 0;
+        int high = all.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            boolean isBefore = all.get(middle) instanceof Slice slice
+                    ? slice.to() <= storedBefore
+                    : ((Element) all.get(middle)).compareKey(key) < 0;
+            if (isBefore) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     /** Returns the element at a rank, which is either new or comes from a function of its stored rank. */

@@ -67,7 +67,9 @@ final class StoredNode {
     private Subtree child(int position) {
         Subtree child = children[position];
         if (child == null) {
-            child = Subtree.read(readerAt(position));
+            long count = index.firstRank(position + 1) - index.firstRank(position);
+            int end = position + 1 < index.size() ? index.offset(position + 1) : page.content().length;
+            child = Subtree.read(readerAt(position), count, end);
             children[position] = child;
         }
         return child;

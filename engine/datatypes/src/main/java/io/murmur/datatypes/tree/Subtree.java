@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +72,18 @@ final class Subtree {
     }
 
     static Subtree read(PageReader in) {
+        return read(in, storedCount -> new Patch(in, storedCount));
+    }
+
+    /** Like {@link #read(PageReader)}, but faster if the subtree's count and the end of its encoding are known. */
+    static Subtree read(PageReader in, long count, int end) {
+        return read(
+                in,
+                storedCount ->
+                        new Patch(in.collection(), new ByteRange(in.array(), in.position(), end), storedCount, count));
+    }
+
+    private static Subtree read(PageReader in, LongFunction<Patch> readPatch) {
         int flags = (int) in.readNumber();
         byte[] separator = (flags & HAS_SEPARATOR) != 0 ? in.readBytes() : Element.EMPTY;
         if ((flags & IS_STORED) == 0) {
@@ -79,7 +92,7 @@ final class Subtree {
         PageName name = in.readReference();
         long totalBytes = in.readNumber();
         long storedCount = in.readNumber();
-        Patch patch = (flags & HAS_PATCH) != 0 ? new Patch(in, storedCount) : new Patch(storedCount);
+        Patch patch = (flags & HAS_PATCH) != 0 ? readPatch.apply(storedCount) : new Patch(storedCount);
         return new Subtree(separator, flags >>> FLAG_BITS, new Stored(name, totalBytes, patch));
     }
 

@@ -1,6 +1,8 @@
 package io.murmur.datatypes.tree;
 
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a tree that is stored in the root: a short sequence of subtrees whose heights first rise and then fall,
@@ -18,6 +20,11 @@ final class TopLevel {
     private final Balancer balancer;
     private int unbalancedChanges;
 
+    /** The last key that was looked up since the last change, if any. Most changes follow a read of their key. */
+    private byte @Nullable [] recentKey;
+
+    private long recentRank;
+
     TopLevel(List<Subtree> children, PageTable pages) {
         this.children = children;
         this.branch = new Branch(1, children);
@@ -28,6 +35,15 @@ final class TopLevel {
     /** Returns the content, for reading. */
     TreeNode node() {
         return branch;
+    }
+
+    /** Implements {@link PagedTree#rank}. */
+    long rank(byte[] key) {
+        if (!Arrays.equals(key, recentKey)) {
+            recentRank = branch.rank(key, pages);
+            recentKey = key;
+        }
+        return recentRank;
     }
 
     /** Adds an element at the start of a positional tree. */
@@ -63,6 +79,7 @@ final class TopLevel {
     }
 
     private void onChange() {
+        recentKey = null;
         if (++unbalancedChanges == CHANGES_PER_BALANCING) {
             balance();
         }

@@ -20,7 +20,7 @@ public record TreeShape(
         int maxChildren,
         int flatStringBytes) {
 
-    public static final TreeShape DEFAULT = new TreeShape(4096, 4096, 3072, 768, 1024, 16, 32 << 10);
+    public static final TreeShape DEFAULT = new TreeShape(4096, 4096, 2048, 768, 1024, 16, 32 << 10);
 
     /** Gives a few dozen elements a tree of several levels, for tests. */
     public static final TreeShape TINY = new TreeShape(48, 64, 32, 24, 24, 4, 64);
@@ -35,6 +35,15 @@ public record TreeShape(
     public TreeShape withFlatStrings() {
         return new TreeShape(
                 flatBytes, pageBytes, rootBufferBytes, edgeBytes, largeValueBytes, maxChildren, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Returns the shape for a change that others follow in the same commit. It keeps more in the root, so that usually
+     * only the last change creates pages, and the others need not copy them.
+     */
+    public TreeShape withLargerRoot() {
+        return new TreeShape(
+                flatBytes, pageBytes, 4 * rootBufferBytes, pageBytes, largeValueBytes, maxChildren, flatStringBytes);
     }
 
     /**

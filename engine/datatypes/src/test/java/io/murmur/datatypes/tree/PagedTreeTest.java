@@ -83,6 +83,11 @@ class PagedTreeTest {
                 : model.get(random.nextInt(model.size())).key();
         TreeEntry entry = new TreeEntry(key, bytes(random));
         int rank = Collections.binarySearch(model, entry, BY_KEY);
+        if (rank < 0 && !model.isEmpty() && random.nextInt(4) == 0) {
+            byte[] oldKey = model.remove(rankUpTo(random, model.size() - 1)).key();
+            model.add(-Collections.binarySearch(model, entry, BY_KEY) - 1, entry);
+            return tree -> tree.replace(oldKey, key, entry.value());
+        }
         byte[] previous = rank >= 0 ? model.remove(rank).value() : null;
         boolean isPut = random.nextInt(4) > 0;
         if (isPut) {

@@ -62,7 +62,7 @@ class TreeCostTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, 0, 2000", "1000000, 5, 3600"})
+    @CsvSource({"100, 0, 2000", "1000000, 5, 2900"})
     void randomUpdatesShareTheirPageWrites(int size, double maxPagesRead, long maxBytes) {
         fixture.fill(size, (tree, i) -> tree.append(TreeFixture.key(i), TreeFixture.key(0)));
         int[] keys = new Random(1).ints(OPERATIONS, 0, size).toArray();
