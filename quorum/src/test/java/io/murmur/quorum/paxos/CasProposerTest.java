@@ -48,6 +48,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the coordinator's side of atomic operations. The local node is the first of three replicas. */
@@ -270,6 +271,56 @@ class CasProposerTest {
         assertThat(prepare(SECOND).id()).isNotEqualTo(asked);
         promise(SECOND, now);
         assertThat(done(1).result()).isEqualTo("b");
+    }
+
+    /** Proposes a batch that is large enough to delay the next round, and returns the reply that completes it. */
+    private PeerReply proposeLargeBatch(Duration roundTrip) {
+        List.of("a", "b", "c", "d").forEach(this::append);
+        promise(SECOND, null);
+        PeerReply accepted = new PeerReply.Accepted(accept(SECOND).id(), 1);
+        bench.advance(roundTrip);
+        bench.sent.clear();
+        return accepted;
+    }
+
+    private void submitTransactionStep() {
+        TransactionStep<String> step = (current, now) -> new UpdateFunction.Update.Keep<>(text(current));
+        change(step);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 2", "20, 5"})
+    void batchDelayLastsOneRoundTripAndAtMostFiveMillis(long roundTripMillis, long delayMillis) {
+        bench.receive(SECOND, proposeLargeBatch(Duration.ofMillis(roundTripMillis)));
+        append("e");
+
+        bench.advance(Duration.ofMillis(delayMillis).minusNanos(1));
+        assertThat(bench.sent).isEmpty();
+        bench.advance(Duration.ofNanos(1));
+        assertThat(bench.sent).isNotEmpty();
+    }
+
+    @Test
+    void transactionStepEndsBatchDelay() {
+        bench.receive(SECOND, proposeLargeBatch(Duration.ofMillis(2)));
+        append("e");
+        assertThat(bench.sent).isEmpty();
+
+        submitTransactionStep();
+        bench.advance(Duration.ZERO);
+
+        assertThat(bench.sent).isNotEmpty();
+    }
+
+    @Test
+    void queuedTransactionStepPreventsBatchDelay() {
+        PeerReply accepted = proposeLargeBatch(Duration.ofMillis(2));
+        submitTransactionStep();
+        assertThat(bench.sent).isEmpty();
+
+        bench.receive(SECOND, accepted);
+
+        assertThat(bench.sent).isNotEmpty();
     }
 
     @Test

@@ -1269,12 +1269,16 @@ enum Mutant {
     SKIP_RESERVATION("TransactionProgressTest#mutantStarvesOneSide") {
         @Override
         Timers mutateTimers(Timers timers) {
-            return (delay, task) -> {
-                boolean isReservation = StackWalker.getInstance()
-                        .walk(frames -> frames.limit(3)
-                                .anyMatch(frame -> frame.getMethodName().equals("reserve")));
-                return timers.after(isReservation ? Duration.ZERO : delay, task);
-            };
+            return (delay, task) -> timers.after(isCalledBy("reserve", 2) ? Duration.ZERO : delay, task);
+        }
+    },
+
+    /** After a large batch, a proposer waits until the same number of operations has arrived, without a timeout. */
+    UNBOUNDED_BATCH_DELAY("SlowNodesTest#operationDoesNotWaitForClientsThatNeverReturn") {
+        @Override
+        Timers mutateTimers(Timers timers) {
+            return (delay, task) ->
+                    timers.after(delay, isCalledBy("pause", 2) && isCalledBy("complete", 3) ? () -> {} : task);
         }
     },
 
@@ -1770,6 +1774,14 @@ enum Mutant {
         @Override
         UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
             return step instanceof OwnerRecord.Renew ? skipped() : step;
+        }
+    },
+
+    /** A node keeps writing a key's pages before their commit, although it has just lost a conflict on that key. */
+    FORGET_LOST_PROPOSAL("PageRulesTest#writesNoPageBeforeTheCommitAfterLosingAConflict") {
+        @Override
+        Clock mutateClock(Clock cluster, Clock system) {
+            return anHourBehindIn("onProposalLost", cluster);
         }
     },
 
@@ -2821,6 +2833,14 @@ enum Mutant {
         }
     },
 
+    /** A write that has waited for its coordinator's clock check is not treated as a possible retry. */
+    IGNORE_WAIT_FOR_CLOCK_CHECK("IsolatedCoordinatorTest#writeThatWaitedForTheClockCheckIsNotAppliedAgain") {
+        @Override
+        Clock mutateClock(Clock cluster, Clock system) {
+            return anHourBehindIn("markRetryIfDelayed", cluster);
+        }
+    },
+
     /** Each retry of a write gets a new version, as if it were a first attempt. */
     RESTAMP_ON_EVERY_RETRY {
         @Override
@@ -3185,6 +3205,35 @@ enum Mutant {
                 view.timeToLiveMillis(),
                 view.level(),
                 origin);
+    }
+
+    /** Returns whether the calling method was called by {@code method}, through {@code depth} calls (1 is directly). */
+    private static boolean isCalledBy(String method, int depth) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.skip(1L + depth)
+                        .limit(1)
+                        .anyMatch(frame -> frame.getMethodName().equals(method)));
+    }
+
+    /** Returns a clock whose monotonic time is an hour behind when {@code method} reads it. */
+    private static Clock anHourBehindIn(String method, Clock clock) {
+        return new Clock() {
+            @Override
+            public long monotonicNanos() {
+                return clock.monotonicNanos()
+                        - (isCalledBy(method, 1) ? Duration.ofHours(1).toNanos() : 0);
+            }
+
+            @Override
+            public long wallMillis() {
+                return clock.wallMillis();
+            }
+
+            @Override
+            public long leadMillis() {
+                return clock.leadMillis();
+            }
+        };
     }
 
     /** Returns whether a file is that of an obsolete commit log segment. */

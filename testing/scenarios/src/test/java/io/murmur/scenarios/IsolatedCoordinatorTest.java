@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Verifies that a coordinator that is cut off does not restamp a write that its client completes elsewhere. */
 class IsolatedCoordinatorTest {
@@ -40,6 +42,12 @@ class IsolatedCoordinatorTest {
                 .isEqualTo("overwritten");
     }
 
+    @ParameterizedTest
+    @CsvSource({"NONE, latest", "IGNORE_WAIT_FOR_CLOCK_CHECK, overwritten"})
+    void writeThatWaitedForTheClockCheckIsNotAppliedAgain(Mutant mutant, String expected) {
+        assertThat(new Cluster(mutant).valueAfterClockCheck()).isEqualTo(expected);
+    }
+
     private static final class Cluster {
         private final Map<Long, ClientReply.Result> results = new HashMap<>();
         private final ThreeNodes nodes;
@@ -52,11 +60,28 @@ class IsolatedCoordinatorTest {
             });
         }
 
-        /** Retries a write past the isolated node, overwrites it, and returns the value after the cut has ended. */
+        /** The isolated node could restamp the write immediately, because it has a newer cell. */
         String valueAfterCut() {
             Runnable heal = nodes.world().cut(Set.of(ISOLATED), Set.of(FIRST, SECOND));
             put(ISOLATED, "unacknowledged", nodes.newOrigin(300));
             nodes.world().run(Duration.ofMillis(10));
+            return valueAfterRetry(heal);
+        }
+
+        /** The isolated node holds the write until it has checked its clock, which is behind by more than that wait. */
+        String valueAfterClockCheck() {
+            nodes.world().crash(ISOLATED);
+            nodes.world().skew(ISOLATED, -300);
+            Runnable heal = nodes.world().cut(Set.of(ISOLATED), Set.of(FIRST, SECOND));
+            nodes.world().start(ISOLATED);
+            // This version makes the retry take a new one, which replicas report only to another possible retry.
+            put(FIRST, "earlier", nodes.newOrigin(100));
+            assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);
+            return valueAfterRetry(heal);
+        }
+
+        /** Retries a write past the isolated node, overwrites it, and returns the value after the cut has ended. */
+        private String valueAfterRetry(Runnable heal) {
             IdempotencyKey origin = nodes.newOrigin(0);
             put(ISOLATED, "overwritten", origin);
             nodes.world().run(Duration.ofMillis(50));

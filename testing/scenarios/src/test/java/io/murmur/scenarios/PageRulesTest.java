@@ -164,9 +164,10 @@ class PageRulesTest {
         assertThat(resultOf(cluster.read(reader, A))).isEqualTo(33);
     }
 
-    @Test
-    void writesNoPageBeforeTheCommitAfterLosingAConflict() {
-        start(Mutant.NONE);
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "FORGET_LOST_PROPOSAL"})
+    void writesNoPageBeforeTheCommitAfterLosingAConflict(Mutant given) {
+        start(given);
         for (NodeId node : List.of(writer, writer, writer, reader, writer, writer)) {
             // The writer's third change has prepared a ballot, which the reader's change preempts.
             cluster.append(node, A, node.equals(writer) ? 10 : 7);
@@ -176,7 +177,7 @@ class PageRulesTest {
         int committed = cluster.pages().size();
 
         startAppendThatCannotCommit();
-        assertThat(cluster.pages()).hasSize(committed);
+        assertThat(cluster.pages().size() == committed).isEqualTo(given == Mutant.NONE);
     }
 
     @Test

@@ -219,6 +219,27 @@ class RerunTest {
         assertThat(resultOf(cluster.read(other, A))).isEqualTo(1030);
     }
 
+    /** The owner record of the pages that the first run has written ahead names the first key. */
+    @Test
+    void rerunMayStoreItsNewCollectionAtAnotherKey() {
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+        Function<AtomicExecutor, TransactionRun.Task<Boolean>> createAtFreeKey = operation -> run -> {
+            TypedValue list = cluster.encode(null, operation.pages(A), it -> it.insert(0, elements(100)));
+            run.put(run.get(A) instanceof Cell.Live ? B : A, new Cell.Live(Version.ZERO, Cell.NEVER, list));
+            return true;
+        };
+        cluster.hold(request -> request instanceof OwnerRecord.Create);
+        start(node, List.of(A), Duration.ZERO, createAtFreeKey, outcomes::add);
+        cluster.awaitHeld();
+
+        resultOf(cluster.put(other, A, TypedValue.string(new byte[1]), 0));
+        cluster.release();
+
+        assertThat(cluster.audit()).isEmpty();
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+        assertThat(resultOf(cluster.read(other, B))).isEqualTo(100);
+    }
+
     @Test
     void transactionMovesAndEnlargesACollection() {
         cluster.append(node, A, 30);

@@ -271,6 +271,18 @@ class SlowNodesTest {
         cluster.finish();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "UNBOUNDED_BATCH_DELAY"})
+    void operationDoesNotWaitForClientsThatNeverReturn(Mutant applied) {
+        use(applied);
+        Stream.generate(() -> cluster.incrementOne(FIRST, A)).limit(8).toList().forEach(Pending::result);
+
+        Pending<Integer> next = cluster.incrementOne(FIRST, A);
+        cluster.world.run(Duration.ofMillis(50));
+
+        assertThat(next.hasEnded()).isEqualTo(applied == Mutant.NONE);
+    }
+
     @Test
     void reservationOfASilentProposerExpires() {
         List<Pending<Boolean>> others = cluster.repeat(() -> send(SECOND, Command.ATOMIC, A));
