@@ -68,8 +68,10 @@ public interface UpdateFunction<R> {
     }
 
     /**
-     * Announces a run, and whether other operations follow it in the same batch. A function may then leave work that
-     * does not affect its result, such as reorganizing the value, to the last one.
+     * Announces a run of this function. Work that does not affect the result, such as reorganizing the value, can be
+     * left to the last operation of a batch.
+     *
+     * @param isLastInBatch whether no other operation is expected to run before the commit; only a hint
      */
     default void beforeRun(boolean isLastInBatch) {}
 

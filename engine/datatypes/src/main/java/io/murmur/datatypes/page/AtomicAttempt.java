@@ -155,10 +155,6 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         return roots;
     }
 
-    final boolean hasRun() {
-        return hasRun;
-    }
-
     final void startRun(int maxElements) {
         operation.startRun(hasRun, maxElements);
         hasRun = true;
@@ -176,6 +172,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         private final @Nullable IdempotencyKey origin;
         private final UpdateFunction<Object> function;
         private int submissions;
+        private boolean hasProducedRoot;
 
         /** Paxos may apply a function several times to one value. A run that was postponed would get no further. */
         private @Nullable PostponedRun postponed;
@@ -219,11 +216,14 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             return OneKeyTask.asTask(key, (UpdateFunction<R>) function);
         }
 
-        /** Keeps the position of the first run, so that a rerun produces the pages that may have been written. */
+        /**
+         * Keeps the position of the first run that produced a root, so that a rerun produces the pages that may have
+         * been written. A request that keeps missing pages stops creating the pages of its batch.
+         */
         @Override
         public void beforeRun(boolean isLastInBatch) {
-            if (!hasRun()) {
-                operation.setLastInBatch(isLastInBatch);
+            if (!hasProducedRoot) {
+                operation.setLastInBatch(isLastInBatch && submissions < MAX_SUBMISSIONS);
             }
         }
 
@@ -269,6 +269,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                 if (!(step instanceof Update.Put<Object> put) || !put.value().isPaged()) {
                     return step;
                 }
+                hasProducedRoot = true;
                 RootAdmission.Change change = admission().newChange(false);
                 TypedValue value = change.admit(key, put.value(), current);
                 if (change.isReady()) {

@@ -439,7 +439,7 @@ public final class AtomicExecutor implements PageSource {
         }
     }
 
-    /** Records whether the current request is the last of its batch, which creates the pages for all. */
+    /** Records whether the current request is the last of its batch, and so creates the batch's pages. */
     void setLastInBatch(boolean isLast) {
         isLastInBatch = isLast;
     }

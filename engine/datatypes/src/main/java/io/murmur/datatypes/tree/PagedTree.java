@@ -99,7 +99,7 @@ public final class PagedTree {
         return rank < 0;
     }
 
-    /** Replaces the entry of an existing key with that of an absent one. Needs one fetch per level for both. */
+    /** Replaces the entry of an existing key with that of an absent one. Fetches the pages of both keys together. */
     public void replace(byte[] oldKey, byte[] key, byte[] value) {
         long[] ranks = ranks(List.of(oldKey, key), false);
         long oldRank = ranks[0];

@@ -87,9 +87,8 @@ final class TopLevel {
 
     /** Writes the top level, after creating pages for the modified nodes that do not stay in the root. */
     void write(PageWriter out) {
-        if (unbalancedChanges > 0) {
-            balance();
-        }
+        // Even an unchanged tree may exceed the limits, if it was written with another shape.
+        balance();
         balancer.checkComplete();
         for (int i = 0; i < children.size(); i++) {
             if (!staysInRoot(i)) {

@@ -38,8 +38,8 @@ public record TreeShape(
     }
 
     /**
-     * Returns the shape for a change that others follow in the same commit. It keeps more in the root, so that usually
-     * only the last change creates pages, and the others need not copy them.
+     * Returns the shape for a change that is not the last of its batch. It keeps more data in the root, so that usually
+     * only the last change creates pages, and no change has to copy them.
      */
     public TreeShape withLargerRoot() {
         return new TreeShape(

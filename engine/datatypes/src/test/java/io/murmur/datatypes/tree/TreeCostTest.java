@@ -125,6 +125,32 @@ class TreeCostTest {
     }
 
     @Test
+    void nextChangeShrinksALargerRootEvenIfItLeavesTheTreeAlone() {
+        fixture.fill(KEYS, (tree, i) -> tree.append(TreeFixture.key(i), TreeFixture.key(0)));
+        TypedValue stored = fixture.disk().store(fixture.root());
+        Root larger = Root.decode(stored, new WithShape(fixture.disk(), TreeShape.DEFAULT.withLargerRoot()));
+        changedKeys().subList(0, 200).forEach(key -> larger.tree(0).put(key, key));
+        TypedValue intermediate = larger.encode();
+        assertThat(StoredRoot.of(intermediate).inlineBytes()).isZero();
+
+        TypedValue last = Root.decode(intermediate, fixture.disk()).encode();
+
+        assertThat(last.length() - StoredRoot.of(last).inlineBytes()).isLessThan(intermediate.length() / 2);
+    }
+
+    private record WithShape(PageContext pages, TreeShape shape) implements PageContext {
+        @Override
+        public @Nullable Page page(PageName name) {
+            return pages.page(name);
+        }
+
+        @Override
+        public CollectionId newId() {
+            return pages.newId();
+        }
+    }
+
+    @Test
     void popsReleaseSpaceAndRarelyWritePages() {
         fillList(OPERATIONS + 500, JOB);
 
