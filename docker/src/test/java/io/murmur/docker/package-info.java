@@ -11,7 +11,6 @@
  *   <li>{@link io.murmur.docker.VerifyingLoad}: generates load and verifies every acknowledged write.
  *   <li>{@link io.murmur.docker.HostsFile}: resolves container names on the host.
  *   <li>{@link io.murmur.docker.Shell}: runs host commands.
- *   <li>{@link io.murmur.docker.Await}: polls conditions.
  * </ul>
  */
 @NullMarked
