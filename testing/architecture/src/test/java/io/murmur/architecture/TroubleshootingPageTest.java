@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -57,7 +58,7 @@ class TroubleshootingPageTest {
     @Test
     void listsExactlyTheJavaExceptions() throws IOException {
         List<String> exceptions = sourcesIn("client-java/src/main/java/io/murmur/client").stream()
-                .filter(source -> source.getParent().endsWith("client"))
+                .filter(source -> Objects.requireNonNull(source.getParent()).endsWith("client"))
                 .map(source -> source.getFileName().toString().replace(".java", ""))
                 .filter(name -> name.endsWith("Exception") && !name.equals("MurmurException"))
                 .toList();
