@@ -69,7 +69,7 @@ public final class ScaleCommand extends Subcommand {
     @Option(
             names = "--memory",
             paramLabel = "MIB",
-            defaultValue = "1024",
+            defaultValue = "2048",
             description = "a node's memory limit; half of it is heap (default: ${DEFAULT-VALUE})")
     private int memoryMebibytes;
 
