@@ -217,8 +217,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         }
 
         /**
-         * Keeps the position of the first run that produced a root, so that a rerun produces the pages that may have
-         * been written. A request that keeps missing pages stops creating the pages of its batch.
+         * Decides whether this request creates its batch's pages. Once a run has produced a root, the decision is
+         * final, so that a rerun produces the same pages; they may have been written already. A request that is
+         * resubmitted repeatedly leaves the work to other requests, because it could starve on cache misses.
          */
         @Override
         public void beforeRun(boolean isLastInBatch) {
