@@ -52,6 +52,7 @@
     <module>redis/server</module>
     <module>client-java</module>
     <module>node</module>
+    <module>migration</module>
     <module>cli</module>
     <module>integrations/test-support</module>
     <module>integrations/jcache</module>
@@ -310,6 +311,11 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-transport</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-migration</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -31,6 +31,10 @@
       <artifactId>murmur-client-java</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-migration</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -1,6 +1,6 @@
 package io.murmur.cli;
 
-import io.murmur.cli.backup.BulkEntryWriter;
+import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;

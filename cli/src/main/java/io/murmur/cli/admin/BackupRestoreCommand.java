@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupCells;
-import io.murmur.cli.backup.BackupPageSource;
+import io.murmur.migration.load.PageSource;
 import io.murmur.cli.backup.BackupRepository;
-import io.murmur.cli.backup.BulkEntryWriter;
+import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.MurmurClient;
@@ -120,12 +120,12 @@ final class BackupRestoreCommand extends Subcommand {
                                 key.bytes(),
                                 TagEnvelope.unwrap(value).value(),
                                 value.expiresAtMillis(),
-                                BackupPageSource.of(tables, key.cache()),
+                                BackupCells.pages(tables, key.cache()),
                                 tags.stream().map(TagGeneration::tag).toArray(String[]::new));
                     }
                 });
                 for (ChangeArchive.Replay replay : replays) {
-                    replay.writeTo(writer, BackupPageSource.of(tables, replay.cache()), tempDirectory);
+                    replay.writeTo(writer, BackupCells.pages(tables, replay.cache()), tempDirectory);
                 }
                 written[0] = writer.finish();
                 rejections[0] = writer.rejectionSummary();

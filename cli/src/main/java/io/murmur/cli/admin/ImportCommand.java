@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
-import io.murmur.cli.backup.BulkEntryWriter;
-import io.murmur.cli.backup.RdbImporter;
+import io.murmur.migration.load.BulkEntryWriter;
+import io.murmur.migration.load.RdbImporter;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;

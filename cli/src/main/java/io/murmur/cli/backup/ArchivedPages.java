@@ -1,5 +1,7 @@
 package io.murmur.cli.backup;
 
+import io.murmur.migration.load.PageSource;
+import io.murmur.migration.load.TempFiles;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -18,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Extracts the pages of some roots from a {@link ChangeArchive} into a temporary file. Pages that have not changed
  * since the backup come from the backup. Not thread-safe. All methods block.
  */
-final class ArchivedPages implements BackupPageSource, AutoCloseable {
+final class ArchivedPages implements PageSource, AutoCloseable {
 
     private final FileChannel file;
-    private final BackupPageSource backup;
+    private final PageSource backup;
     private final Set<PageName> wanted = new HashSet<>();
     private final Map<PageName, Extent> extents = new HashMap<>();
 
     private record Extent(long offset, int length) {}
 
-    ArchivedPages(Path tempFolder, BackupPageSource backup) throws IOException {
+    ArchivedPages(Path tempFolder, PageSource backup) throws IOException {
         this.file = TempFiles.open(tempFolder);
         this.backup = backup;
     }

@@ -1,5 +1,6 @@
 package io.murmur.cli.backup;
 
+import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;

@@ -1,5 +1,6 @@
 package io.murmur.cli.backup;
 
+import io.murmur.migration.load.TransferClient;
 import io.murmur.client.MurmurClient;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;

@@ -7,7 +7,6 @@
  *       {@link io.murmur.cli.backup.FolderStore} and {@link io.murmur.cli.backup.BucketStore}.
  *   <li>{@link io.murmur.cli.backup.ChangeArchive}: the changes between backups, in
  *       {@link io.murmur.cli.backup.ChangeSegment}s that a {@link io.murmur.cli.backup.ChangeArchiver} writes.
- *   <li>{@link io.murmur.cli.backup.BulkEntryWriter}: writes restored or imported entries to a cluster.
  * </ul>
  */
 @NullMarked

@@ -26,7 +26,7 @@ class LayersTest {
             Set.of("quorum", "gossip", "hinted-handoff", "anti-entropy"),
             Set.of("engine"),
             Set.of("redis", "client-java"),
-            Set.of("node"),
+            Set.of("node", "migration"),
             Set.of("cli", "integrations"),
             Set.of("examples", "benchmarks", "testing"));
 

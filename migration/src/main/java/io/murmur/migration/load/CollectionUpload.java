@@ -1,4 +1,4 @@
-package io.murmur.cli.backup;
+package io.murmur.migration.load;
 
 import com.google.common.primitives.Bytes;
 import com.google.common.primitives.Longs;

@@ -1,4 +1,4 @@
-package io.murmur.cli.backup;
+package io.murmur.migration.load;
 
 import io.murmur.client.AsyncCache;
 import io.murmur.client.Codec;
@@ -68,7 +68,7 @@ public final class BulkEntryWriter {
      * @throws IOException if an earlier write has failed
      */
     public boolean write(
-            String cache, byte[] key, TypedValue value, long expiresAtMillis, BackupPageSource pages, String... tags)
+            String cache, byte[] key, TypedValue value, long expiresAtMillis, PageSource pages, String... tags)
             throws IOException, InterruptedException {
         long ttlMillis = expiresAtMillis - System.currentTimeMillis();
         if (ttlMillis <= 0) {
@@ -97,10 +97,10 @@ public final class BulkEntryWriter {
     }
 
     /** Like {@link #write}, but deletes the key if the value is null or has expired. */
-    void replace(String cache, ChangeSegment.State state, BackupPageSource pages)
+    public void replace(String cache, byte[] key, @Nullable TypedValue value, long expiresAtMillis, PageSource pages)
             throws IOException, InterruptedException {
-        if (state.value() == null || !write(cache, state.key(), state.value(), state.expiresAtMillis(), pages)) {
-            send(cache, state.key(), 0, from -> from.delete(state.key(), LONG_TIMEOUT));
+        if (value == null || !write(cache, key, value, expiresAtMillis, pages)) {
+            send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
         }
     }
 
@@ -131,7 +131,7 @@ public final class BulkEntryWriter {
         }
     }
 
-    private static void copyPages(StoredRoot root, BackupPageSource pages, CollectionUpload upload)
+    private static void copyPages(StoredRoot root, PageSource pages, CollectionUpload upload)
             throws IOException, InterruptedException {
         PageWalk walk = root.walk();
         while (!walk.isDone()) {

@@ -1,4 +1,4 @@
-package io.murmur.cli.backup;
+package io.murmur.migration.load;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** Creates the scratch files of a restore or an import. */
-final class TempFiles {
+public final class TempFiles {
 
     private TempFiles() {}
 
     /** Opens a new file, which is deleted when it is closed or the process ends. */
-    static FileChannel open(Path folder) throws IOException {
+    public static FileChannel open(Path folder) throws IOException {
         return FileChannel.open(
                 Files.createTempFile(folder, "murmur-", ".tmp"),
                 StandardOpenOption.READ,

@@ -1,4 +1,4 @@
-package io.murmur.cli.backup;
+package io.murmur.migration.load;
 
 import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.collection.StringPages;
@@ -76,7 +76,7 @@ public final class RdbImporter implements AutoCloseable {
             } else if (merger == null) {
                 ExpiringValue stored =
                         ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
-                writer.write(cache, key, stored.value(), stored.expiresAtMillis(), BackupPageSource.NONE);
+                writer.write(cache, key, stored.value(), stored.expiresAtMillis(), PageSource.NONE);
             } else if (expiresAtMillis > System.currentTimeMillis()) {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));
                 writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));

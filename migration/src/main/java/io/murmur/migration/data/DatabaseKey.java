@@ -1,0 +1,42 @@
+package io.murmur.migration.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.murmur.model.Slots;
+import java.util.Arrays;
+
+/**
+ * A key in a numbered Redis database. Keys are equal if their databases and bytes are.
+ *
+ * @param name not copied, and must not be modified
+ */
+public record DatabaseKey(int database, byte[] name) {
+    private static final int SHOWN_BYTES = 200;
+
+    /** The key in which the target records how much of the source's replication stream it has applied. */
+    public static final DatabaseKey CHECKPOINT = new DatabaseKey(0, "murmur:migration".getBytes(UTF_8));
+
+    /** Returns the key's hash slot, from 0 to 16,383. */
+    public int slot() {
+        return Slots.of(name);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof DatabaseKey key && key.database == database && Arrays.equals(key.name, name);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Arrays.hashCode(name) + database;
+    }
+
+    /** Returns the quoted name for messages, with bytes other than printable ASCII escaped as in {@code redis-cli}. */
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder("'");
+        for (int i = 0; i < Math.min(name.length, SHOWN_BYTES); i++) {
+            text.append(name[i] >= ' ' && name[i] <= '~' ? String.valueOf((char) name[i]) : "\\x%02x".formatted(name[i]));
+        }
+        return text + (name.length > SHOWN_BYTES ? "...'" : "'") + (database == 0 ? "" : " in database " + database);
+    }
+}

@@ -1,0 +1,50 @@
+package io.murmur.migration.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmur.model.Glob;
+import java.util.List;
+import java.util.Set;
+
+/** Selects the keys to migrate: all but those that the operator has listed, and the checkpoint. Thread-safe. */
+public final class KeyFilter {
+    /** Skips only the checkpoint. */
+    public static final KeyFilter ALL = new KeyFilter(List.of(), Set.of());
+
+    private final List<Glob> skippedPatterns;
+    private final Set<Integer> skippedDatabases;
+
+    /**
+     * Creates a filter.
+     *
+     * @param skippedPatterns glob patterns, as in {@code KEYS}
+     * @throws IllegalArgumentException if a pattern is longer than {@link Glob#MAX_BYTES}
+     */
+    public KeyFilter(List<byte[]> skippedPatterns, Set<Integer> skippedDatabases) {
+        this.skippedPatterns = skippedPatterns.stream().map(Glob::new).toList();
+        this.skippedDatabases = Set.copyOf(skippedDatabases);
+    }
+
+    /** Returns whether any key of a database may be migrated. */
+    public boolean includes(int database) {
+        return !skippedDatabases.contains(database);
+    }
+
+    /** Returns whether a key is migrated. */
+    public synchronized boolean includes(DatabaseKey key) {
+        return includes(key.database())
+                && !key.equals(DatabaseKey.CHECKPOINT)
+                && skippedPatterns.stream().noneMatch(pattern -> pattern.matches(key.name()));
+    }
+
+    /** Returns a text that is the same for filters with the same patterns and databases. */
+    @Override
+    public String toString() {
+        return "keys "
+                + skippedPatterns.stream()
+                        .map(glob -> new String(glob.pattern(), UTF_8))
+                        .sorted()
+                        .toList()
+                + " and databases " + skippedDatabases.stream().sorted().toList();
+    }
+}

@@ -1,0 +1,161 @@
+package io.murmur.migration.redis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.murmur.migration.data.MigrationException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.exceptions.JedisAccessControlException;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * A blocking RESP2 connection that reports failures as {@link IOException}s. After a failure other than an error reply,
+ * it is closed.
+ *
+ * <p>A reply is a {@code byte[]}, a {@code Long}, a {@code List} of replies, null, or an {@link ErrorReplyException}.
+ * Not thread-safe.
+ */
+public final class RedisConnection implements AutoCloseable {
+    private final HostAndPort address;
+    private final Connection connection;
+
+    /**
+     * Connects and logs in.
+     *
+     * @throws MigrationException if the server rejects the credentials
+     */
+    public RedisConnection(HostAndPort address, RedisLogin login) throws IOException {
+        this.address = address;
+        try {
+            this.connection = new Connection(address, login.config());
+        } catch (JedisAccessControlException e) {
+            throw new MigrationException(address + " rejected the login of " + login + ": " + e.getMessage());
+        } catch (JedisException e) {
+            throw new IOException("cannot connect to " + address + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns a command whose arguments are byte arrays, or objects that are sent as their text. */
+    public static byte[][] command(Object... arguments) {
+        return Arrays.stream(arguments)
+                .map(argument -> argument instanceof byte[] bytes
+                        ? bytes
+                        : argument.toString().getBytes(UTF_8))
+                .toArray(byte[][]::new);
+    }
+
+    public HostAndPort address() {
+        return address;
+    }
+
+    public boolean isOpen() {
+        return connection.isConnected();
+    }
+
+    /** Sets how long to wait for the next bytes of a reply. */
+    public void setTimeout(Duration timeout) throws IOException {
+        try {
+            connection.setSoTimeout((int) timeout.toMillis());
+        } catch (JedisException e) {
+            throw failed(e);
+        }
+    }
+
+    /**
+     * Runs a {@link #command} and returns its reply.
+     *
+     * @throws ErrorReplyException if the reply is an error
+     */
+    public @Nullable Object call(Object... arguments) throws IOException {
+        return checked(pipeline(List.<byte[][]>of(command(arguments))).getFirst());
+    }
+
+    /** Sends commands together, and returns their replies, including errors. */
+    public List<@Nullable Object> pipeline(List<byte[][]> commands) throws IOException {
+        if (!isOpen()) {
+            // Jedis would connect again, but without logging in.
+            throw new IOException("the connection to " + address + " is closed");
+        }
+        try {
+            for (byte[][] command : commands) {
+                connection.sendCommand(() -> command[0], Arrays.copyOfRange(command, 1, command.length));
+            }
+            return convert(connection.getMany(commands.size()));
+        } catch (JedisException e) {
+            throw failed(e);
+        }
+    }
+
+    private IOException failed(JedisException cause) {
+        close();
+        return new IOException("the connection to " + address + " failed: " + cause.getMessage(), cause);
+    }
+
+    private static List<@Nullable Object> convert(List<?> replies) {
+        List<@Nullable Object> converted = new ArrayList<>(replies.size());
+        for (Object reply : replies) {
+            if (reply instanceof JedisDataException error) {
+                converted.add(new ErrorReplyException(String.valueOf(error.getMessage())));
+            } else {
+                converted.add(reply instanceof List<?> list ? convert(list) : reply);
+            }
+        }
+        return converted;
+    }
+
+    /**
+     * Returns a reply that is not an error.
+     *
+     * @throws ErrorReplyException if it is one
+     */
+    public static @Nullable Object checked(@Nullable Object reply) throws ErrorReplyException {
+        if (reply instanceof ErrorReplyException error) {
+            throw error;
+        }
+        return reply;
+    }
+
+    /** Returns a string reply as UTF-8 text, or throws an error reply. */
+    public static String text(@Nullable Object reply) throws ErrorReplyException {
+        return new String((byte[]) Objects.requireNonNull(checked(reply)), UTF_8);
+    }
+
+    /** Returns an integer reply, or throws an error reply. */
+    public static long number(@Nullable Object reply) throws ErrorReplyException {
+        return (Long) Objects.requireNonNull(checked(reply));
+    }
+
+    /** Returns an array reply, or throws an error reply. */
+    public static List<?> list(@Nullable Object reply) throws ErrorReplyException {
+        return (List<?>) Objects.requireNonNull(checked(reply));
+    }
+
+    /** Returns the fields of a reply to {@code INFO}, or throws an error reply. */
+    public static Map<String, String> fields(@Nullable Object reply) throws ErrorReplyException {
+        Map<String, String> fields = new HashMap<>();
+        text(reply)
+                .lines()
+                .map(line -> line.split(":", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> fields.put(parts[0], parts[1]));
+        return fields;
+    }
+
+    @Override
+    public void close() {
+        try {
+            connection.forceDisconnect();
+        } catch (IOException e) {
+            // The socket is released anyway.
+        }
+    }
+}
