@@ -1,6 +1,5 @@
 package io.murmur.cli;
 
-import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
@@ -8,6 +7,7 @@ import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.model.TypedValue;
 import io.murmur.node.http.endpoints.ChangeEventJson;
 import java.io.IOException;

@@ -4,13 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.migration.load.PageSource;
 import io.murmur.cli.backup.BackupRepository;
-import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.backup.ChangeArchiver;
 import io.murmur.cli.backup.TestBucket;
-import io.murmur.migration.load.TransferClient;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
@@ -22,6 +19,9 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
+import io.murmur.migration.load.BulkEntryWriter;
+import io.murmur.migration.load.SavedPages;
+import io.murmur.migration.load.TransferClient;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -260,7 +260,7 @@ class LargeCollectionBackupTest {
         TypedValue root = root("list").without(name -> true);
         BulkEntryWriter writer = new BulkEntryWriter(client);
 
-        writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, PageSource.NONE);
+        writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, SavedPages.NONE);
         writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, name -> new byte[1]);
 
         assertThat(writer.finish()).isZero();

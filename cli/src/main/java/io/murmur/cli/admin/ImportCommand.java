@@ -1,11 +1,11 @@
 package io.murmur.cli.admin;
 
-import io.murmur.migration.load.BulkEntryWriter;
-import io.murmur.migration.load.RdbImporter;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.migration.load.BulkEntryWriter;
+import io.murmur.migration.load.RdbImporter;
 import io.murmur.model.Database;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbFile;

@@ -1,10 +1,10 @@
 package io.murmur.cli.backup;
 
-import io.murmur.migration.load.PageSource;
-import io.murmur.migration.load.TempFiles;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.migration.load.SavedPages;
+import io.murmur.migration.load.TempFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Extracts the pages of some roots from a {@link ChangeArchive} into a temporary file. Pages that have not changed
  * since the backup come from the backup. Not thread-safe. All methods block.
  */
-final class ArchivedPages implements PageSource, AutoCloseable {
+final class ArchivedPages implements SavedPages, AutoCloseable {
 
     private final FileChannel file;
-    private final PageSource backup;
+    private final SavedPages backup;
     private final Set<PageName> wanted = new HashSet<>();
     private final Map<PageName, Extent> extents = new HashMap<>();
 
     private record Extent(long offset, int length) {}
 
-    ArchivedPages(Path tempFolder, PageSource backup) throws IOException {
+    ArchivedPages(Path tempFolder, SavedPages backup) throws IOException {
         this.file = TempFiles.open(tempFolder);
         this.backup = backup;
     }

@@ -1,5 +1,7 @@
 package io.murmur.cli.backup;
 
+import io.murmur.datatypes.page.PageKeys;
+import io.murmur.migration.load.SavedPages;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -22,6 +24,11 @@ public final class BackupCells implements BackupValueResolver.Cells {
     public BackupCells(Backup backup, BackupSsTables tables) {
         this.tables = tables;
         this.isLegacy = backup.clusterVersion() <= LegacyFormat.LAST_VERSION;
+    }
+
+    /** Returns the pages of a cache in a backup. */
+    public static SavedPages pages(BackupSsTables tables, String cache) {
+        return name -> tables.get(PageKeys.of(cache, name)) instanceof Cell.Live live ? live.bytes() : null;
     }
 
     @Override

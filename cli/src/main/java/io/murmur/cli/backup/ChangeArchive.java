@@ -1,7 +1,7 @@
 package io.murmur.cli.backup;
 
 import io.murmur.migration.load.BulkEntryWriter;
-import io.murmur.migration.load.PageSource;
+import io.murmur.migration.load.SavedPages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -119,7 +119,7 @@ public final class ChangeArchive {
          *
          * @param tempFolder a directory with space for the archived pages of those collections
          */
-        public void writeTo(BulkEntryWriter writer, PageSource backup, Path tempFolder)
+        public void writeTo(BulkEntryWriter writer, SavedPages backup, Path tempFolder)
                 throws IOException, InterruptedException {
             Map<ByteBuffer, ChangeSegment.State> paged = new LinkedHashMap<>();
             for (ChangeSegment segment : segments) {
@@ -127,7 +127,7 @@ public final class ChangeArchive {
                 for (ChangeSegment.State state : segment.read().states()) {
                     if (state.root() == null) {
                         paged.remove(ByteBuffer.wrap(state.key()));
-                        writer.replace(cache, state.key(), state.value(), state.expiresAtMillis(), PageSource.NONE);
+                        writer.replace(cache, state.key(), state.value(), state.expiresAtMillis(), SavedPages.NONE);
                     } else {
                         paged.put(ByteBuffer.wrap(state.key()), state);
                     }

@@ -1,6 +1,5 @@
 package io.murmur.cli.backup;
 
-import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
@@ -11,6 +10,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;

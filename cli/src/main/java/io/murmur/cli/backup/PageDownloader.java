@@ -1,10 +1,10 @@
 package io.murmur.cli.backup;
 
-import io.murmur.migration.load.TransferClient;
 import io.murmur.client.MurmurClient;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.migration.load.TransferClient;
 import io.murmur.model.Key;
 import io.murmur.node.transfer.PageLists;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.murmur.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.migration.load.PageSource;
-import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.client.MurmurClient;
+import io.murmur.migration.load.BulkEntryWriter;
+import io.murmur.migration.load.SavedPages;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.node.TestCluster;
@@ -24,11 +24,11 @@ class BulkEntryWriterTest {
             MurmurClient client = cluster.client();
             BulkEntryWriter writer = new BulkEntryWriter(client);
             client.close();
-            writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, PageSource.NONE);
+            writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, SavedPages.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);
 
             assertThatThrownBy(() ->
-                            writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, PageSource.NONE))
+                            writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, SavedPages.NONE))
                     .isInstanceOf(IOException.class);
 
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

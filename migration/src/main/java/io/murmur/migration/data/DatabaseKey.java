@@ -1,6 +1,7 @@
 package io.murmur.migration.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmur.model.Slots;
 import java.util.Arrays;
 

@@ -68,7 +68,7 @@ public final class BulkEntryWriter {
      * @throws IOException if an earlier write has failed
      */
     public boolean write(
-            String cache, byte[] key, TypedValue value, long expiresAtMillis, PageSource pages, String... tags)
+            String cache, byte[] key, TypedValue value, long expiresAtMillis, SavedPages pages, String... tags)
             throws IOException, InterruptedException {
         long ttlMillis = expiresAtMillis - System.currentTimeMillis();
         if (ttlMillis <= 0) {
@@ -97,7 +97,7 @@ public final class BulkEntryWriter {
     }
 
     /** Like {@link #write}, but deletes the key if the value is null or has expired. */
-    public void replace(String cache, byte[] key, @Nullable TypedValue value, long expiresAtMillis, PageSource pages)
+    public void replace(String cache, byte[] key, @Nullable TypedValue value, long expiresAtMillis, SavedPages pages)
             throws IOException, InterruptedException {
         if (value == null || !write(cache, key, value, expiresAtMillis, pages)) {
             send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
@@ -131,7 +131,7 @@ public final class BulkEntryWriter {
         }
     }
 
-    private static void copyPages(StoredRoot root, PageSource pages, CollectionUpload upload)
+    private static void copyPages(StoredRoot root, SavedPages pages, CollectionUpload upload)
             throws IOException, InterruptedException {
         PageWalk walk = root.walk();
         while (!walk.isDone()) {

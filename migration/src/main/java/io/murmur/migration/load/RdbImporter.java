@@ -76,7 +76,7 @@ public final class RdbImporter implements AutoCloseable {
             } else if (merger == null) {
                 ExpiringValue stored =
                         ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
-                writer.write(cache, key, stored.value(), stored.expiresAtMillis(), PageSource.NONE);
+                writer.write(cache, key, stored.value(), stored.expiresAtMillis(), SavedPages.NONE);
             } else if (expiresAtMillis > System.currentTimeMillis()) {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));
                 writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));

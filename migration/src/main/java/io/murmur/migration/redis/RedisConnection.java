@@ -1,8 +1,10 @@
 package io.murmur.migration.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmur.migration.data.MigrationException;
 import java.io.IOException;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Connection;
+import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
 import redis.clients.jedis.exceptions.JedisDataException;
@@ -35,8 +38,15 @@ public final class RedisConnection implements AutoCloseable {
      */
     public RedisConnection(HostAndPort address, RedisLogin login) throws IOException {
         this.address = address;
+        Socket socket = login.openSocket(address);
         try {
-            this.connection = new Connection(address, login.config());
+            this.connection = new Connection(
+                    () -> socket,
+                    DefaultJedisClientConfig.builder()
+                            .serverDefaultProtocol()
+                            .user(login.user())
+                            .password(login.password())
+                            .build());
         } catch (JedisAccessControlException e) {
             throw new MigrationException(address + " rejected the login of " + login + ": " + e.getMessage());
         } catch (JedisException e) {
@@ -82,7 +92,7 @@ public final class RedisConnection implements AutoCloseable {
     /** Sends commands together, and returns their replies, including errors. */
     public List<@Nullable Object> pipeline(List<byte[][]> commands) throws IOException {
         if (!isOpen()) {
-            // Jedis would connect again, but without logging in.
+            // Jedis would try to connect again.
             throw new IOException("the connection to " + address + " is closed");
         }
         try {

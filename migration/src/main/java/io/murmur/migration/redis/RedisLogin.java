@@ -1,10 +1,13 @@
 package io.murmur.migration.redis;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.DefaultJedisClientConfig;
-import redis.clients.jedis.JedisClientConfig;
+import redis.clients.jedis.HostAndPort;
 
 /**
  * The TLS context and credentials for a server that speaks the Redis protocol.
@@ -22,20 +25,29 @@ public record RedisLogin(@Nullable SSLContext tls, @Nullable String user, @Nulla
     /** Equals Redis' default {@code repl-timeout}, and allows for the {@code DUMP} of a very large collection. */
     private static final int READ_TIMEOUT_MILLIS = 60_000;
 
-    /** Returns the settings for a RESP2 connection. With TLS, the certificate must name the host. */
-    public JedisClientConfig config() {
-        DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder()
-                .serverDefaultProtocol()
-                .connectionTimeoutMillis(CONNECT_TIMEOUT_MILLIS)
-                .socketTimeoutMillis(READ_TIMEOUT_MILLIS)
-                .user(user)
-                .password(password);
-        if (tls != null) {
-            SSLParameters parameters = new SSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            config.ssl(true).sslSocketFactory(tls.getSocketFactory()).sslParameters(parameters);
+    /** Opens a socket without logging in. With TLS, the server's certificate must name the host. */
+    public Socket openSocket(HostAndPort address) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.setTcpNoDelay(true);
+            socket.setKeepAlive(true);
+            socket.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
+            socket.connect(new InetSocketAddress(address.getHost(), address.getPort()), CONNECT_TIMEOUT_MILLIS);
+            if (tls != null) {
+                SSLSocket secure = (SSLSocket)
+                        tls.getSocketFactory().createSocket(socket, address.getHost(), address.getPort(), true);
+                SSLParameters parameters = secure.getSSLParameters();
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                secure.setSSLParameters(parameters);
+                secure.startHandshake();
+                socket = secure;
+            }
+            socket.setSoTimeout(READ_TIMEOUT_MILLIS);
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw new IOException("cannot connect to " + address + ": " + e.getMessage(), e);
         }
-        return config.build();
     }
 
     /** Omits the password. */
