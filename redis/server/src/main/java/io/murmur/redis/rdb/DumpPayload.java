@@ -14,20 +14,6 @@ public final class DumpPayload {
     /** The RDB version of Redis 5, which all later Redis and Valkey releases can read. */
     private static final int BASE_VERSION = 9;
 
-    /** The RDB version of Redis 7.2, which introduced the active time of stream consumers. */
-    private static final int WITH_ACTIVE_TIMES = 11;
-
-    /** The RDB version of Redis 7.4, which introduced hash field expiry. */
-    private static final int WITH_EXPIRING_FIELDS = 12;
-
-    /** The RDB version of Redis 8.12, which introduced set member expiry. This is the newest supported version. */
-    private static final int WITH_EXPIRING_MEMBERS = 17;
-
-    /** The RDB version of Valkey 9, whose numbering diverges from Redis. */
-    private static final int MIN_VALKEY_VERSION = 80;
-
-    private static final int MAX_VALKEY_VERSION = 80;
-
     private DumpPayload() {}
 
     /**
@@ -61,8 +47,7 @@ public final class DumpPayload {
             throw invalidFooter();
         }
         int version = (payload[end] & 0xFF) | ((payload[end + 1] & 0xFF) << Byte.SIZE);
-        boolean isKnown =
-                version <= WITH_EXPIRING_MEMBERS || (version >= MIN_VALKEY_VERSION && version <= MAX_VALKEY_VERSION);
+        boolean isKnown = version <= RdbDialect.REDIS_8_12.version() || version == RdbDialect.VALKEY_9.version();
         if (!isKnown || checksum(payload) != Crc64.of(payload, end + VERSION_BYTES)) {
             throw invalidFooter();
         }
@@ -79,24 +64,52 @@ public final class DumpPayload {
         return in.readNumber(Long.BYTES);
     }
 
-    /** Encodes a value. Servers without field or member expiry reject a payload that uses it. */
+    /** Encodes a value for the newest Redis. Servers without field or member expiry reject a payload that uses it. */
     public static byte[] write(RedisValue value) {
-        ValueWriter out = new ValueWriter();
+        return encode(value, RdbDialect.REDIS_8_12);
+    }
+
+    /**
+     * Encodes a value for the servers that read a dialect.
+     *
+     * @throws DumpException if those servers cannot store the value
+     */
+    public static byte[] write(RedisValue value, RdbDialect dialect) throws DumpException {
+        if (hasExpiringFields(value) && !dialect.hasFieldExpiry()) {
+            throw new DumpException("a hash whose fields expire, which " + dialect.servers() + " cannot store");
+        }
+        if (hasExpiringMembers(value) && !dialect.hasMemberExpiry()) {
+            throw new DumpException("a set whose members expire, which " + dialect.servers() + " cannot store");
+        }
+        return encode(value, dialect);
+    }
+
+    private static byte[] encode(RedisValue value, RdbDialect dialect) {
+        ValueWriter out = new ValueWriter(dialect);
         out.write(value);
-        return out.finish(version(value));
+        return out.finish(version(value, dialect));
     }
 
     /** Returns the oldest RDB version that can represent the value. */
-    private static int version(RedisValue value) {
-        return switch (value) {
-            case RedisValue.Fields hash
-            when hash.fields().stream().anyMatch(field -> field.expiresAtMillis() != RedisValue.Field.NEVER) ->
-                WITH_EXPIRING_FIELDS;
-            case RedisValue.Members set
-            when set.members().stream().anyMatch(member -> member.expiresAtMillis() != RedisValue.Field.NEVER) ->
-                WITH_EXPIRING_MEMBERS;
-            case RedisValue.Stream ignored -> WITH_ACTIVE_TIMES;
-            default -> BASE_VERSION;
-        };
+    private static int version(RedisValue value, RdbDialect dialect) {
+        if (hasExpiringFields(value)) {
+            return (dialect == RdbDialect.VALKEY_9 ? dialect : RdbDialect.REDIS_7_4).version();
+        }
+        if (hasExpiringMembers(value)) {
+            return dialect.version();
+        }
+        return value instanceof RedisValue.Stream
+                ? Math.min(dialect.version(), RdbDialect.REDIS_7_2.version())
+                : BASE_VERSION;
+    }
+
+    private static boolean hasExpiringFields(RedisValue value) {
+        return value instanceof RedisValue.Fields hash
+                && hash.fields().stream().anyMatch(field -> field.expiresAtMillis() != RedisValue.Field.NEVER);
+    }
+
+    private static boolean hasExpiringMembers(RedisValue value) {
+        return value instanceof RedisValue.Members set
+                && set.members().stream().anyMatch(member -> member.expiresAtMillis() != RedisValue.Field.NEVER);
     }
 }

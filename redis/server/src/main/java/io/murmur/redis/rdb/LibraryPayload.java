@@ -10,9 +10,6 @@ import java.util.List;
  */
 public final class LibraryPayload {
 
-    /** The RDB version of Redis 7.0, which introduced functions. */
-    private static final int VERSION = 10;
-
     private LibraryPayload() {}
 
     /**
@@ -40,8 +37,8 @@ public final class LibraryPayload {
 
     /** Encodes the source code of libraries as a payload. */
     public static byte[] write(List<byte[]> sources) {
-        ValueWriter out = new ValueWriter();
+        ValueWriter out = new ValueWriter(RdbDialect.REDIS_7_0);
         sources.forEach(out::writeLibrary);
-        return out.finish(VERSION);
+        return out.finish(RdbDialect.REDIS_7_0.version());
     }
 }

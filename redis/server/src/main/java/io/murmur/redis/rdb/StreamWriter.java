@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Encodes a stream in the format of Redis 7.2, which {@link StreamReader} describes. */
+/** Encodes a stream in the format of Redis 7.0 or 7.2, which {@link StreamReader} describes. */
 final class StreamWriter {
 
     private static final int NODE_ENTRIES = 100;
@@ -20,16 +20,18 @@ final class StreamWriter {
     private static final int ENTRY_HEADER_ELEMENTS = 4;
 
     private final ValueWriter out;
+    private final boolean hasActiveTimes;
 
-    StreamWriter(ValueWriter out) {
+    StreamWriter(ValueWriter out, boolean hasActiveTimes) {
         this.out = out;
+        this.hasActiveTimes = hasActiveTimes;
     }
 
     /** Writes the type byte and the stream. */
     void write(RedisValue.Stream stream) {
         List<StreamEntry> entries = stream.entries();
         List<List<StreamEntry>> nodes = Lists.partition(entries, NODE_ENTRIES);
-        out.writeNumber(RdbType.STREAM_3, 1);
+        out.writeNumber(hasActiveTimes ? RdbType.STREAM_3 : RdbType.STREAM_2, 1);
         out.writeLength(nodes.size());
         nodes.forEach(this::writeNode);
         out.writeLength(entries.size());
@@ -82,7 +84,9 @@ final class StreamWriter {
         for (GroupConsumer consumer : group.consumers()) {
             out.writeString(consumer.name());
             out.writeNumber(consumer.seenMillis(), Long.BYTES);
-            out.writeNumber(consumer.activeMillis(), Long.BYTES);
+            if (hasActiveTimes) {
+                out.writeNumber(consumer.activeMillis(), Long.BYTES);
+            }
             List<StreamId> ids = idsByOwner.getOrDefault(consumer.name(), List.of());
             out.writeLength(ids.size());
             ids.forEach(id -> out.writeRaw(id.bytes()));

@@ -12,6 +12,11 @@ final class ValueWriter {
     private static final int LENGTH_OF_32_BITS = 0x80;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final RdbDialect dialect;
+
+    ValueWriter(RdbDialect dialect) {
+        this.dialect = dialect;
+    }
 
     /** Appends the RDB version and checksum, and returns the complete payload. */
     byte[] finish(int version) {
@@ -43,7 +48,7 @@ final class ValueWriter {
                     writeNumber(Double.doubleToLongBits(each.score()), Long.BYTES);
                 }
             }
-            case RedisValue.Stream stream -> new StreamWriter(this).write(stream);
+            case RedisValue.Stream stream -> new StreamWriter(this, dialect != RdbDialect.REDIS_7_0).write(stream);
             case RedisValue.Fields hash -> writeHash(hash.fields());
         }
     }
@@ -67,6 +72,16 @@ final class ValueWriter {
 
     private void writeHash(List<Field> fields) {
         long earliest = fields.stream().mapToLong(Field::expiresAtMillis).min().orElse(Field.NEVER);
+        if (earliest != Field.NEVER && dialect == RdbDialect.VALKEY_9) {
+            out.write(RdbType.EXPIRING_HASH_OF_VALKEY);
+            writeLength(fields.size());
+            for (Field field : fields) {
+                writeString(field.name());
+                writeString(field.value());
+                writeNumber(field.expiresAtMillis() == Field.NEVER ? -1 : field.expiresAtMillis(), Long.BYTES);
+            }
+            return;
+        }
         writeTimedType(earliest, RdbType.HASH, RdbType.EXPIRING_HASH);
         writeLength(fields.size());
         for (Field field : fields) {
