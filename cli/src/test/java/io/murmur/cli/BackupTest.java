@@ -421,7 +421,7 @@ class BackupTest {
     }
 
     @Test
-    void importRejectsCorruptDumpAndSkipsSetWithDuplicates() throws Exception {
+    void importRejectsCorruptDumpAndStopsAtInvalidKeyUnlessItIsSkipped() throws Exception {
         int members = 100_000;
         // RDB version 9: a string, a set of empty members, a string, the EOF marker and checksum 0 (disabled).
         byte[] dump = ByteBuffer.allocate(members + 36)
@@ -443,8 +443,11 @@ class BackupTest {
 
             Files.write(file, dump);
             assertThat(runCli(cluster.node("a"), "import", file.toString())).isEqualTo(1);
-            assertThat(err.toString()).contains("'s': ERR Bad data format");
-            assertThat(out.toString()).contains("2 keys were written");
+            assertThat(err.toString()).contains("key 's' cannot be imported: ERR Bad data format", "--skip-keys");
+
+            assertThat(runCli(cluster.node("a"), "import", file.toString(), "--skip-keys", "s*"))
+                    .isZero();
+            assertThat(out.toString()).contains("2 keys were written", "1 keys were skipped");
             assertThat(redis.run("MGET a b")).isEqualTo("[\"x\", \"y\"]");
         }
     }

@@ -258,13 +258,16 @@ class LargeCollectionBackupTest {
         redis.execute("RPUSH", "list", "x".repeat(10_000));
         redis.run("SET target old");
         TypedValue root = root("list").without(name -> true);
-        BulkEntryWriter writer = new BulkEntryWriter(client);
+        List<BulkEntryWriter.Rejection> rejections = new ArrayList<>();
+        BulkEntryWriter writer = new BulkEntryWriter(client, rejections::add);
 
         writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, SavedPages.NONE);
         writer.write("default", "target".getBytes(UTF_8), root, Cell.NEVER, name -> new byte[1]);
 
         assertThat(writer.finish()).isZero();
-        assertThat(writer.rejectionSummary()).contains("2 entries", "'target'", "is missing");
+        assertThat(rejections).hasSize(2);
+        assertThat(rejections.getFirst().key()).asString().isEqualTo("target");
+        assertThat(rejections.getFirst().reason()).contains("is missing");
         assertThat(redis.run("GET target")).isEqualTo("\"old\"");
     }
 

@@ -19,6 +19,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.quorum.call.TagEnvelope;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -76,6 +77,9 @@ final class BackupRestoreCommand extends Subcommand {
                     + " needs space for the whole backup (default: ${DEFAULT-VALUE})")
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
+    private long rejections;
+    private BulkEntryWriter.@Nullable Rejection firstRejection;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
@@ -97,11 +101,10 @@ final class BackupRestoreCommand extends Subcommand {
         // Fail fast on a wrong address or token, before the long download.
         node.caches();
         long[] written = {0};
-        @Nullable String[] rejections = {null};
         backups.read(backup, tempDirectory, tables -> {
             createMissingCaches(backup);
             try (MurmurClient client = node.client()) {
-                BulkEntryWriter writer = new BulkEntryWriter(client);
+                BulkEntryWriter writer = new BulkEntryWriter(client, this::count);
                 BackupCells cells = new BackupCells(backup, tables);
                 cells.forEach((key, value) -> {
                     if (!isRestored(key, startedOver)) {
@@ -127,7 +130,6 @@ final class BackupRestoreCommand extends Subcommand {
                     replay.writeTo(writer, BackupCells.pages(tables, replay.cache()), tempDirectory);
                 }
                 written[0] = writer.finish();
-                rejections[0] = writer.rejectionSummary();
             }
         });
         out.println(backup.name() + ": " + written[0] + " entries were written");
@@ -135,10 +137,18 @@ final class BackupRestoreCommand extends Subcommand {
                 replay -> out.println("cache '" + replay.cache() + "' has all changes until " + replay.completeUntil()
                         + (replay.segments().isEmpty() ? "" : "; a later MULTI or script may be partially restored")));
         out.flush();
-        if (rejections[0] != null) {
-            throw new IOException(rejections[0]);
+        if (firstRejection != null) {
+            throw new IOException(rejections + " entries were rejected; the first is '"
+                    + new String(firstRejection.key(), StandardCharsets.UTF_8) + "': " + firstRejection.reason());
         }
         return 0;
+    }
+
+    /** Counts a rejected entry. The other entries are still restored. */
+    private void count(BulkEntryWriter.Rejection rejection) {
+        if (rejections++ == 0) {
+            firstRejection = rejection;
+        }
     }
 
     /**

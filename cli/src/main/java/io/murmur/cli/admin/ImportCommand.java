@@ -1,20 +1,21 @@
 package io.murmur.cli.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmur.cli.common.Subcommand;
-import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.MurmurException;
-import io.murmur.migration.load.BulkEntryWriter;
-import io.murmur.migration.load.RdbImporter;
+import io.murmur.migration.data.DatabaseKey;
+import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.load.RdbLoader;
 import io.murmur.model.Database;
 import io.murmur.redis.rdb.DumpException;
-import io.murmur.redis.rdb.RdbFile;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -32,16 +33,11 @@ import picocli.CommandLine.Parameters;
         description = {
             "Import the keys and TTLs of a Redis or Valkey RDB file into a cache.",
             "",
-            "Imports strings, hashes, sets, sorted sets, lists and streams. Skips and counts arrays,"
-                    + " module values and function libraries."
+            "Imports strings, hashes, sets, sorted sets, lists, streams and function libraries. Stops at a key"
+                    + " that cannot be imported, such as a module value, unless --skip-keys lists it."
         },
         footer = {"", "Example: ./murmur import /var/lib/redis/dump.rdb --cache sessions"})
 public final class ImportCommand extends Subcommand {
-
-    /** Redis' maximum string size. */
-    private static final int MAX_VALUE_BYTES = 512 << 20;
-
-    private static final int PART_BYTES = 8 << 20;
 
     @Parameters(paramLabel = "FILE", description = "the dump file, as BGSAVE writes it")
     private Path file = Path.of(".");
@@ -61,6 +57,12 @@ public final class ImportCommand extends Subcommand {
     private @Nullable Long database;
 
     @Option(
+            names = "--skip-keys",
+            paramLabel = "GLOB",
+            description = "do not import the keys that match this pattern, as in KEYS; may be repeated")
+    private List<String> skippedPatterns = new ArrayList<>();
+
+    @Option(
             names = "--temp-folder",
             paramLabel = "FOLDER",
             description = "directory for sorting; needs twice the size of the largest collection (default:"
@@ -75,103 +77,106 @@ public final class ImportCommand extends Subcommand {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
             throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
-        PrintWriter out = out();
-        Map<Long, Long> skippedByDatabase = new TreeMap<>();
-        Set<String> databases = new TreeSet<>();
-        long written;
-        Map<String, Long> skipped;
-        @Nullable String rejections;
+        Selection selection = new Selection(filter());
         node.cache(cache);
-        check();
-        try (InputStream in = open();
+        check(selection.filter);
+        long written;
+        try (InputStream in = Files.newInputStream(file);
                 MurmurClient client = node.client()) {
-            BulkEntryWriter writer = new BulkEntryWriter(client);
-
-            RdbFile dump = new RdbFile(in, MAX_VALUE_BYTES, PART_BYTES);
-            try (RdbImporter importer = new RdbImporter(writer, tempDirectory)) {
-                dump.forEach(
-                        (from, key, value, expiresAtMillis) -> {
-                            String target = target(from);
-                            if (target == null) {
-                                skippedByDatabase.merge(from, 1L, Long::sum);
-                                return;
-                            }
-                            if (!target.equals(cache) && databases.add(target)) {
-                                create(client, target);
-                            }
-                            importer.write(target, key, value, expiresAtMillis);
-                        },
-                        (from, part) -> {
-                            if (target(from) != null) {
-                                importer.addPart(part);
-                            }
-                        },
-                        (from, key, reason) -> {
-                            importer.discardParts();
-                            if (target(from) != null) {
-                                writer.recordRejected(key, reason);
-                            } else {
-                                skippedByDatabase.merge(from, 1L, Long::sum);
-                            }
-                        });
-            }
-            written = writer.finish();
-            skipped = dump.skippedCounts();
-            rejections = writer.rejectionSummary();
+            written = new RdbLoader(client, tempDirectory).load(in, selection);
         }
-        out.println(written + " keys were written to cache '" + cache + "'"
-                + (databases.isEmpty() ? "" : " and its databases " + String.join(", ", databases)));
-        skipped.forEach((type, count) -> out.println(count + " " + type + " were skipped"));
-        skippedByDatabase.forEach((number, count) -> out.println(
-                count + " keys of database " + number + " were skipped: --database " + number + " imports them"));
-        out.flush();
-        if (rejections != null) {
-            throw new IOException(rejections);
-        }
+        selection.print(written);
         return 0;
     }
 
-    /**
-     * Returns the target cache for a Redis database number in the RDB file, or null if that database is not imported.
-     */
-    private @Nullable String target(long index) {
-        if (database != null) {
-            return index == database ? cache : null;
-        }
-        return index >= 0 && index < Database.COUNT ? new Database(cache, (int) index).cache() : null;
-    }
-
-    private static void create(MurmurClient client, String name) throws IOException {
+    private KeyFilter filter() {
         try {
-            client.createCacheIfAbsent(name, CacheOptions.defaults());
-        } catch (MurmurException e) {
-            throw new IOException("cache '" + name + "' could not be created: " + e.getMessage(), e);
+            return new KeyFilter(
+                    skippedPatterns.stream().map(glob -> glob.getBytes(UTF_8)).toList(), Set.of());
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command(), "--skip-keys: " + e.getMessage(), e);
         }
-    }
-
-    private InputStream open() throws IOException {
-        return new BufferedInputStream(Files.newInputStream(file), 1 << 20);
     }
 
     /**
      * Validates the whole file before importing, because its checksum is at the end. A pipe can be read only once, so
      * it is not validated.
      */
-    private void check() throws IOException, InterruptedException {
+    private void check(KeyFilter filter) throws IOException, InterruptedException {
         if (!Files.isReadable(file) || Files.isDirectory(file)) {
             throw new IOException("cannot read " + file + ": not a file, or permission denied");
         }
         if (Files.isRegularFile(file)) {
-            try (InputStream in = open()) {
-                new RdbFile(in, MAX_VALUE_BYTES, PART_BYTES)
-                        .forEach(
-                                (from, key, value, expiresAtMillis) -> {},
-                                (from, part) -> {},
-                                (from, key, reason) -> {});
+            try (InputStream in = Files.newInputStream(file)) {
+                RdbLoader.check(in, new Selection(filter));
             } catch (DumpException e) {
                 throw new IOException(
                         "nothing was written: " + file + " is damaged or unsupported: " + e.getMessage(), e);
+            } catch (IOException e) {
+                throw new IOException("nothing was written: " + e.getMessage(), e);
             }
+        }
+    }
+
+    /** Selects the keys to import, and counts the others. */
+    private final class Selection implements RdbLoader.Listener {
+
+        private final KeyFilter filter;
+        private final Map<Long, Long> skippedByDatabase = new TreeMap<>();
+        private final Set<String> databases = new TreeSet<>();
+        private final List<byte[]> libraries = new ArrayList<>();
+        private long skippedKeys;
+
+        Selection(KeyFilter filter) {
+            this.filter = filter;
+        }
+
+        @Override
+        public @Nullable String cacheFor(long index, byte[] key) throws IOException {
+            if (database != null && index != database) {
+                skippedByDatabase.merge(index, 1L, Long::sum);
+                return null;
+            }
+            if (!filter.includes(new DatabaseKey((int) index, key))) {
+                skippedKeys++;
+                return null;
+            }
+            if (database != null || index == 0) {
+                return cache;
+            }
+            if (index >= Database.COUNT) {
+                throw new IOException("key " + new DatabaseKey((int) index, key) + " cannot be imported: a cache has"
+                        + " only the databases 0 to 15. Import each database with --database and --cache");
+            }
+            String name = new Database(cache, (int) index).cache();
+            databases.add(name);
+            return name;
+        }
+
+        @Override
+        public void library(byte[] code) {
+            libraries.add(code);
+        }
+
+        @Override
+        public void rejected(long index, byte[] key, String reason) throws IOException {
+            throw new IOException("key " + new DatabaseKey((int) index, key) + " cannot be imported: " + reason
+                    + ". To import the other keys, add --skip-keys PATTERN");
+        }
+
+        void print(long written) {
+            PrintWriter out = out();
+            out.println(written + " keys were written to cache '" + cache + "'"
+                    + (databases.isEmpty() ? "" : " and its databases " + String.join(", ", databases)));
+            if (!libraries.isEmpty()) {
+                out.println(libraries.size() + " function libraries were skipped");
+            }
+            if (skippedKeys > 0) {
+                out.println(skippedKeys + " keys were skipped because of --skip-keys");
+            }
+            skippedByDatabase.forEach((number, count) -> out.println(
+                    count + " keys of database " + number + " were skipped: --database " + number + " imports them"));
+            out.flush();
         }
     }
 }

@@ -22,7 +22,7 @@ class BulkEntryWriterTest {
         byte[] bytes = {'a'};
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             MurmurClient client = cluster.client();
-            BulkEntryWriter writer = new BulkEntryWriter(client);
+            BulkEntryWriter writer = new BulkEntryWriter(client, rejection -> {});
             client.close();
             writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, SavedPages.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

@@ -15,12 +15,13 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -41,7 +42,7 @@ public final class BulkEntryWriter {
     private static final int BYTES_PER_PERMIT = MAX_IN_FLIGHT_BYTES / MAX_IN_FLIGHT;
 
     /** Uses a long timeout to survive short node outages. The latency of a single write does not matter here. */
-    private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
+    private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30)).consistency(io.murmur.client.ConsistencyLevel.QUORUM);
 
     /** Reads and writes values of every kind. */
     public static final Codec<TypedValue> RAW = Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of);
@@ -50,12 +51,21 @@ public final class BulkEntryWriter {
     private final Map<String, AsyncCache<byte[], TypedValue>> caches = new HashMap<>();
     private final Semaphore availablePermits = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    private final AtomicLong rejected = new AtomicLong();
-    private final AtomicReference<@Nullable String> firstRejected = new AtomicReference<>();
+    private final Queue<Rejection> rejections = new ConcurrentLinkedQueue<>();
+    private final RejectionHandler onRejected;
     private final AtomicLong written = new AtomicLong();
 
-    public BulkEntryWriter(MurmurClient client) {
+    /** An entry that cannot be stored, for example because it exceeds a size limit. */
+    public record Rejection(String cache, byte[] key, String reason) {}
+
+    /** Receives rejections during later calls of the writer, on the calling thread. */
+    public interface RejectionHandler {
+        void accept(Rejection rejection) throws IOException;
+    }
+
+    public BulkEntryWriter(MurmurClient client, RejectionHandler onRejected) {
         this.client = client;
+        this.onRejected = onRejected;
     }
 
     /**
@@ -100,8 +110,16 @@ public final class BulkEntryWriter {
     public void replace(String cache, byte[] key, @Nullable TypedValue value, long expiresAtMillis, SavedPages pages)
             throws IOException, InterruptedException {
         if (value == null || !write(cache, key, value, expiresAtMillis, pages)) {
-            send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
+            delete(cache, key);
         }
+    }
+
+    void delete(String cache, byte[] key) throws IOException, InterruptedException {
+        send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
+    }
+
+    void reject(String cache, byte[] key, String reason) throws IOException {
+        onRejected.accept(new Rejection(cache, key, reason));
     }
 
     /** Produces a paged collection. */
@@ -127,7 +145,7 @@ public final class BulkEntryWriter {
             }
             send(cache, key, root.totalBytes(), to -> upload.commit(root, value.expiresAtMillis()));
         } catch (IllegalArgumentException | DamagedCollectionException e) {
-            recordRejected(key, String.valueOf(e.getMessage()));
+            reject(cache, key, String.valueOf(e.getMessage()));
         }
     }
 
@@ -155,7 +173,7 @@ public final class BulkEntryWriter {
                         cache, name -> client.cache(name, Codec.bytes(), RAW).async()))
                 .whenComplete((result, thrown) -> {
                     if (cause(thrown) instanceof InvalidRequestException reason) {
-                        recordRejected(key, String.valueOf(reason.getMessage()));
+                        rejections.add(new Rejection(cache, key, String.valueOf(reason.getMessage())));
                     } else if (thrown == null) {
                         written.incrementAndGet();
                     } else {
@@ -163,19 +181,6 @@ public final class BulkEntryWriter {
                     }
                     availablePermits.release(permits);
                 });
-    }
-
-    /**
-     * Records an entry that was rejected, for example for exceeding a size limit. The other entries are still written.
-     */
-    public void recordRejected(byte[] key, String reason) {
-        firstRejected.compareAndSet(null, "'" + new String(key, StandardCharsets.UTF_8) + "': " + reason);
-        rejected.incrementAndGet();
-    }
-
-    /** Returns a summary of the rejected entries, or null if there were none. */
-    public @Nullable String rejectionSummary() {
-        return rejected.get() == 0 ? null : rejected + " entries were rejected; the first is " + firstRejected.get();
     }
 
     private static @Nullable Throwable cause(@Nullable Throwable thrown) {
@@ -195,6 +200,9 @@ public final class BulkEntryWriter {
     }
 
     private void throwIfFailed() throws IOException {
+        while (!rejections.isEmpty()) {
+            onRejected.accept(rejections.remove());
+        }
         Throwable thrown = failure.get();
         if (thrown != null) {
             Throwable cause = cause(thrown);

@@ -27,11 +27,16 @@ final class Crc64 {
         return update(0, bytes, 0, length);
     }
 
+    /** Updates a running checksum with one byte. */
+    static long update(long crc, byte next) {
+        return TABLE[(int) (crc ^ next) & 0xFF] ^ (crc >>> 8);
+    }
+
     /** Updates a running checksum with more bytes. */
     static long update(long previous, byte[] bytes, int from, int length) {
         long crc = previous;
         for (int i = from; i < from + length; i++) {
-            crc = TABLE[(int) (crc ^ bytes[i]) & 0xFF] ^ (crc >>> 8);
+            crc = update(crc, bytes[i]);
         }
         return crc;
     }

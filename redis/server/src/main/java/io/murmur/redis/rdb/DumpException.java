@@ -13,16 +13,18 @@ public sealed class DumpException extends IOException {
         super(message);
     }
 
-    /**
-     * Signals a value with too many elements. The value has been consumed, so reading can continue with the next one.
-     */
-    static final class TooManyElements extends DumpException {
-
+    /** Signals a valid value that Murmur cannot store. A file can be read on from the next key. */
+    static final class Unsupported extends DumpException {
         private static final long serialVersionUID = 1L;
 
-        TooManyElements() {
-            super("a value with more than " + ElementCollector.MAX_ELEMENTS + " elements");
+        Unsupported(String message) {
+            super(message);
         }
+    }
+
+    /** Returns an exception for a value with too many elements. */
+    static Unsupported tooManyElements() {
+        return new Unsupported("a value with more than " + ElementCollector.MAX_ELEMENTS + " elements");
     }
 
     /** Returns an exception for corrupt data. */

@@ -17,7 +17,7 @@ final class ElementCollector {
 
     void add(byte[] element) throws DumpException {
         if (elements.size() == MAX_ELEMENTS) {
-            throw new DumpException.TooManyElements();
+            throw DumpException.tooManyElements();
         }
         elements.add(element);
     }

@@ -6,13 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Reads an RDB file ({@code dump.rdb}) written by Redis or Valkey. Skips and counts arrays, module values and function
- * libraries. Performs blocking I/O. Not thread-safe.
+ * Reads an RDB file ({@code dump.rdb}) written by Redis or Valkey. Skips the data of modules that belongs to no key.
+ * Performs blocking I/O. Not thread-safe.
  */
 public final class RdbFile {
 
@@ -48,7 +45,6 @@ public final class RdbFile {
     private final RdbReader in;
     private final long partBytes;
     private final RdbSkipper skipper;
-    private final Map<String, Long> skippedCounts = new TreeMap<>();
 
     /**
      * Creates a reader.
@@ -63,31 +59,32 @@ public final class RdbFile {
         this.skipper = new RdbSkipper(in);
     }
 
-    /** Receives the entries of an RDB file. */
-    public interface EntryHandler {
+    /**
+     * A key of the file.
+     *
+     * @param expiresAtMillis milliseconds since the Unix epoch, or {@link RedisValue.Field#NEVER}
+     */
+    public record Entry(long database, byte[] key, long expiresAtMillis) {}
 
-        /**
-         * Accepts one entry. If parts have preceded it, the value is the last part.
-         *
-         * @param expiresAtMillis milliseconds since the Unix epoch, or {@link RedisValue.Field#NEVER}
-         */
-        void accept(long database, byte[] key, RedisValue value, long expiresAtMillis)
-                throws IOException, InterruptedException;
-    }
+    /** Receives the contents of an RDB file. Each included key ends with {@link #value} or {@link #rejected}. */
+    public interface Handler {
 
-    /** Receives the leading parts of a large collection, each as a value of the collection's type. */
-    public interface PartHandler {
-        void accept(long database, RedisValue part) throws IOException;
-    }
+        /** Returns whether the handler wants a key's value. Called once for each key, before the value is read. */
+        default boolean includes(Entry entry) throws IOException {
+            return true;
+        }
 
-    /** Receives the keys that were rejected because their values have too many elements. */
-    public interface RejectionHandler {
-        void accept(long database, byte[] key, String reason) throws IOException;
-    }
+        /** Accepts a leading part of a large collection, as a value of the collection's type. */
+        default void part(Entry entry, RedisValue part) throws IOException {}
 
-    /** Returns the number of skipped items of each unsupported kind. */
-    public Map<String, Long> skippedCounts() {
-        return skippedCounts;
+        /** Accepts a value. If parts have preceded it, the value is the last part. */
+        void value(Entry entry, RedisValue value) throws IOException, InterruptedException;
+
+        /** Accepts a key whose value is not supported. Reading can continue with the next key. */
+        void rejected(Entry entry, String reason) throws IOException;
+
+        /** Accepts the source code of a function library. */
+        default void library(byte[] code) throws IOException {}
     }
 
     /**
@@ -95,8 +92,7 @@ public final class RdbFile {
      *
      * @throws DumpException if the file is corrupt or uses an unsupported format
      */
-    public void forEach(EntryHandler forEach, PartHandler onPart, RejectionHandler onRejected)
-            throws IOException, InterruptedException {
+    public void forEach(Handler handler) throws IOException, InterruptedException {
         String magic = new String(in.readBytes(MAGIC_BYTES), US_ASCII);
         if (!magic.matches("REDIS(?!0000)\\d{4}|VALKEY\\d{3}")) {
             throw new DumpException("not a Redis or Valkey RDB file: it starts with '" + magic + "'");
@@ -104,7 +100,9 @@ public final class RdbFile {
         boolean hasChecksum = magic.compareTo(FIRST_WITH_CHECKSUM) >= 0;
         long database = 0;
         long expiresAtMillis = RedisValue.Field.NEVER;
+        boolean hasMetadata = false;
         while (true) {
+            in.startValue();
             int type = in.readByte();
             switch (type) {
                 case FIELD -> {
@@ -126,10 +124,7 @@ public final class RdbFile {
                 case DATABASE -> database = in.readLength();
                 case EXPIRES_AT_MILLIS -> expiresAtMillis = in.readNumber(Long.BYTES);
                 case EXPIRES_AT_SECOND -> expiresAtMillis = in.readNumber(Integer.BYTES) * 1000;
-                case FUNCTIONS -> {
-                    in.readString();
-                    countSkipped("function libraries");
-                }
+                case FUNCTIONS -> handler.library(in.readString());
                 case MODULE_FIELD -> skipper.module();
                 case METADATA_OR_IMPORT -> {
                     if (magic.startsWith("VALKEY")) {
@@ -138,7 +133,7 @@ public final class RdbFile {
                                         + " save it again when the migration has finished");
                     }
                     skipper.keyMetadata();
-                    countSkipped("module metadata records");
+                    hasMetadata = true;
                 }
                 case END -> {
                     if (hasChecksum) {
@@ -150,45 +145,44 @@ public final class RdbFile {
                     return;
                 }
                 default -> {
-                    in.startValue();
-                    byte[] key = in.readString();
-                    RedisValue value = null;
-                    try {
-                        value = value(type, database, onPart);
-                    } catch (DumpException.TooManyElements e) {
-                        onRejected.accept(database, key, String.valueOf(e.getMessage()));
-                    } catch (DumpException e) {
-                        throw new DumpException("key '" + new String(key, 0, Math.min(key.length, SHOWN_BYTES), UTF_8)
-                                + "': " + e.getMessage());
-                    }
-                    if (value != null) {
-                        forEach.accept(database, key, value, expiresAtMillis);
-                    }
+                    readEntry(type, new Entry(database, in.readString(), expiresAtMillis), hasMetadata, handler);
                     expiresAtMillis = RedisValue.Field.NEVER;
+                    hasMetadata = false;
                 }
             }
         }
     }
 
-    private @Nullable RedisValue value(int type, long database, PartHandler onPart) throws IOException {
-        return switch (type) {
-            case RdbType.ARRAY -> {
-                skipper.array();
-                countSkipped("arrays");
-                yield null;
+    private void readEntry(int type, Entry entry, boolean hasMetadata, Handler handler)
+            throws IOException, InterruptedException {
+        boolean isIncluded = handler.includes(entry);
+        RedisValue value;
+        try {
+            value = readValue(type, isIncluded ? part -> handler.part(entry, part) : part -> {});
+            if (hasMetadata) {
+                throw new DumpException.Unsupported("a value with metadata of a module, which Murmur does not support");
             }
-            case RdbType.MODULE -> {
-                skipper.module();
-                countSkipped("module values");
-                yield null;
+        } catch (DumpException.Unsupported e) {
+            if (isIncluded) {
+                handler.rejected(entry, String.valueOf(e.getMessage()));
             }
-            default ->
-                new ValueReader(in, new ValueSplitter(in, partBytes, part -> onPart.accept(database, part))).read(type);
-        };
+            return;
+        } catch (DumpException e) {
+            String key = new String(entry.key(), 0, Math.min(entry.key().length, SHOWN_BYTES), UTF_8);
+            throw new DumpException("key '" + key + "': " + e.getMessage());
+        }
+        if (isIncluded) {
+            handler.value(entry, value);
+        }
     }
 
-    private void countSkipped(String kind) {
-        skippedCounts.merge(kind, 1L, Long::sum);
+    private RedisValue readValue(int type, ValueSplitter.PartHandler onPart) throws IOException {
+        if (type == RdbType.ARRAY) {
+            skipper.array();
+        } else if (type == RdbType.MODULE) {
+            skipper.module();
+        }
+        return new ValueReader(in, new ValueSplitter(in, partBytes, onPart)).read(type);
     }
 
     /** Verifies the checksum. A stored value of 0 means that checksums were disabled. */
@@ -212,7 +206,7 @@ public final class RdbFile {
         public int read() throws IOException {
             int next = in.read();
             if (next >= 0) {
-                crc = Crc64.update(crc, new byte[] {(byte) next}, 0, 1);
+                crc = Crc64.update(crc, (byte) next);
             }
             return next;
         }

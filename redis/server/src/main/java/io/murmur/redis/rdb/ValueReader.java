@@ -77,8 +77,8 @@ final class ValueReader {
             case RdbType.EXPIRING_HASH_IN_LISTPACK -> expiringHashInListpack();
             case RdbType.STREAM, RdbType.STREAM_2, RdbType.STREAM_3, RdbType.STREAM_4, RdbType.STREAM_5 ->
                 new StreamReader(in, type).read(splitter);
-            case RdbType.ARRAY -> throw new DumpException("an array, which Murmur does not support");
-            case RdbType.MODULE -> throw new DumpException("a module value, which Murmur does not support");
+            case RdbType.ARRAY -> throw new DumpException.Unsupported("an array, which Murmur does not support");
+            case RdbType.MODULE -> throw new DumpException.Unsupported("a module value, which Murmur does not support");
             default -> {
                 if (type >= RdbType.FIRST_AFTER_8_8 && type <= RdbType.LAST_AFTER_8_8) {
                     throw new DumpException(
@@ -111,7 +111,7 @@ final class ValueReader {
             }
         }
         if (elements.size() > ElementCollector.MAX_ELEMENTS) {
-            throw new DumpException.TooManyElements();
+            throw DumpException.tooManyElements();
         }
         return toValue.apply(elements);
     }

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -28,26 +30,34 @@ final class RdbFileTest {
         }
     }
 
-    private static Map<String, Long> read(byte[] file, Map<String, Long> skipped)
-            throws IOException, InterruptedException {
+    /** Returns the expiry time of each key, and collects the rejected keys and the first lines of libraries. */
+    private static Map<String, Long> read(byte[] file, List<String> others) throws IOException, InterruptedException {
         Map<String, Long> keys = new TreeMap<>();
-        RdbFile dump = new RdbFile(new ByteArrayInputStream(file), 1 << 20, Long.MAX_VALUE);
-        dump.forEach(
-                (database, key, value, expiresAtMillis) -> keys.put(
-                        database + " " + new String(key, UTF_8) + " "
-                                + value.getClass().getSimpleName(),
-                        expiresAtMillis),
-                (database, part) -> {},
-                (database, key, why) -> skipped.put(new String(key, UTF_8) + ": " + why, database));
-        skipped.putAll(dump.skippedCounts());
+        new RdbFile(new ByteArrayInputStream(file), 1 << 20, Long.MAX_VALUE).forEach(new RdbFile.Handler() {
+            @Override
+            public void value(RdbFile.Entry entry, RedisValue value) {
+                String type = value.getClass().getSimpleName();
+                keys.put(entry.database() + " " + new String(entry.key(), UTF_8) + " " + type, entry.expiresAtMillis());
+            }
+
+            @Override
+            public void rejected(RdbFile.Entry entry, String reason) {
+                others.add(reason.replace(", which Murmur does not support", ""));
+            }
+
+            @Override
+            public void library(byte[] code) {
+                others.add(new String(code, UTF_8).lines().findFirst().orElseThrow());
+            }
+        });
         return keys;
     }
 
     @Test
     void everyKeyIsRead() throws Exception {
         long never = RedisValue.Field.NEVER;
-        Map<String, Long> skipped = new TreeMap<>();
-        assertThat(read(file("redis-7.0.15"), skipped))
+        List<String> others = new ArrayList<>();
+        assertThat(read(file("redis-7.0.15"), others))
                 .isEqualTo(Map.of(
                         "0 behind Text",
                         never,
@@ -67,7 +77,7 @@ final class RdbFileTest {
                         never,
                         "3 other Text",
                         never));
-        assertThat(skipped).isEqualTo(Map.of("function libraries", 1L));
+        assertThat(others).singleElement().asString().startsWith("#!lua name=");
     }
 
     @ParameterizedTest
@@ -77,11 +87,11 @@ final class RdbFileTest {
         for (int index = 0; index < file.length; index++) {
             byte[] damaged = file.clone();
             damaged[index] ^= 1;
-            assertThatThrownBy(() -> read(damaged, new TreeMap<>()))
+            assertThatThrownBy(() -> read(damaged, new ArrayList<>()))
                     .as("byte " + index)
                     .isInstanceOf(DumpException.class);
             byte[] cut = Arrays.copyOf(file, index);
-            assertThatThrownBy(() -> read(cut, new TreeMap<>()))
+            assertThatThrownBy(() -> read(cut, new ArrayList<>()))
                     .as("cut at " + index)
                     .isInstanceOf(DumpException.class);
         }
@@ -89,30 +99,32 @@ final class RdbFileTest {
 
     /** One stream is empty; the other has a consumer group, an entry released by XNACK and an idempotent producer. */
     @Test
-    void readsStreamsAndSkipsArraysAndVectorSetsOfRedis88() throws Exception {
-        Map<String, Long> skipped = new TreeMap<>();
-        assertThat(read(file("redis-8.8.0"), skipped))
+    void readsStreamsAndRejectsArraysAndVectorSetsOfRedis88() throws Exception {
+        List<String> others = new ArrayList<>();
+        assertThat(read(file("redis-8.8.0"), others))
                 .containsOnlyKeys("0 hash Fields", "0 e Stream", "0 s Stream", "1 text Text");
-        assertThat(skipped).isEqualTo(Map.of("arrays", 2L, "module values", 1L));
+        assertThat(others).containsExactlyInAnyOrder("an array", "an array", "a module value");
     }
 
     @Test
     void readsStreamsOfValkey91() throws Exception {
-        Map<String, Long> skipped = new TreeMap<>();
-        assertThat(read(file("valkey-9.1.0"), skipped)).containsOnlyKeys("0 hash Fields", "0 s Stream", "1 text Text");
-        assertThat(skipped).isEmpty();
+        List<String> others = new ArrayList<>();
+        assertThat(read(file("valkey-9.1.0"), others)).containsOnlyKeys("0 hash Fields", "0 s Stream", "1 text Text");
+        assertThat(others).isEmpty();
     }
 
     @Test
-    void skipsKeyMetadataOfModules() throws Exception {
+    void rejectsOnlyTheKeyWithMetadataOfModule() throws Exception {
         String metadata = "\363\1name\2\7\0";
-        String file = "REDIS0014" + metadata + "\0\1k\1v\377" + "\0".repeat(Long.BYTES);
-        assertThat(read(file.getBytes(ISO_8859_1), new TreeMap<>())).containsOnlyKeys("0 k Text");
+        String file = "REDIS0014" + metadata + "\0\1m\1v\0\1k\1v\377" + "\0".repeat(Long.BYTES);
+        List<String> rejected = new ArrayList<>();
+        assertThat(read(file.getBytes(ISO_8859_1), rejected)).containsOnlyKeys("0 k Text");
+        assertThat(rejected).containsExactly("a value with metadata of a module");
     }
 
     @Test
     void rejectsFileSavedDuringSlotImport() {
-        assertThatThrownBy(() -> read("VALKEY080\363".getBytes(ISO_8859_1), new TreeMap<>()))
+        assertThatThrownBy(() -> read("VALKEY080\363".getBytes(ISO_8859_1), new ArrayList<>()))
                 .hasMessageContaining("during a slot migration");
     }
 }

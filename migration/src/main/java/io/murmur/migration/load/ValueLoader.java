@@ -16,14 +16,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the values of an RDB file and writes them to a cluster. Not thread-safe. All methods block. */
-public final class RdbImporter implements AutoCloseable {
+/** Converts Redis values and writes them to a cluster. Not thread-safe. All methods block. */
+final class ValueLoader implements AutoCloseable {
 
     private static final PageContext PAGED_IF_LARGE = context(TreeShape.DEFAULT.flatBytes());
     private static final PageContext PAGED = context(0);
 
     private final BulkEntryWriter writer;
     private final Path tempFolder;
+    private final boolean deletesExpired;
 
     /** The leading parts of the next value, or null if it has none. */
     private @Nullable CollectionMerger parts;
@@ -31,11 +32,13 @@ public final class RdbImporter implements AutoCloseable {
     private @Nullable CommandException partFailure;
 
     /**
-     * Creates an importer.
+     * Creates a loader.
      *
      * @param tempFolder a directory with space for the largest collection
+     * @param deletesExpired whether a value that has expired deletes its key, instead of being ignored
      */
-    public RdbImporter(BulkEntryWriter writer, Path tempFolder) {
+    ValueLoader(BulkEntryWriter writer, Path tempFolder, boolean deletesExpired) {
+        this.deletesExpired = deletesExpired;
         this.writer = writer;
         this.tempFolder = tempFolder;
     }
@@ -46,7 +49,7 @@ public final class RdbImporter implements AutoCloseable {
     }
 
     /** Adds a leading part of the next value. */
-    public void addPart(RedisValue part) throws IOException {
+    void addPart(RedisValue part) throws IOException {
         if (parts == null) {
             parts = new CollectionMerger(tempFolder, PAGED);
         }
@@ -58,33 +61,41 @@ public final class RdbImporter implements AutoCloseable {
     }
 
     /**
-     * Writes a value together with its leading parts, or records why it was rejected.
+     * Writes a value together with its leading parts, or reports it as rejected.
      *
      * @param expiresAtMillis the key's expiry time since the Unix epoch, or {@link RedisValue.Field#NEVER}
      */
-    public void write(String cache, byte[] key, RedisValue value, long expiresAtMillis)
+    void write(String cache, byte[] key, RedisValue value, long expiresAtMillis)
             throws IOException, InterruptedException {
         CollectionMerger merger = parts;
         try {
             if (partFailure != null) {
                 throw partFailure;
             }
-            if (value instanceof RedisValue.Text text && text.bytes().length > Limits.VALUE_CEILING_BYTES) {
-                if (expiresAtMillis > System.currentTimeMillis()) {
-                    writer.upload(cache, key, upload -> new ExpiringValue(addPages(text, upload), expiresAtMillis));
-                }
+            if (expiresAtMillis <= System.currentTimeMillis()) {
+                deleteExpired(cache, key);
+            } else if (value instanceof RedisValue.Text text && text.bytes().length > Limits.VALUE_CEILING_BYTES) {
+                writer.upload(cache, key, upload -> new ExpiringValue(addPages(text, upload), expiresAtMillis));
             } else if (merger == null) {
                 ExpiringValue stored =
                         ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
-                writer.write(cache, key, stored.value(), stored.expiresAtMillis(), SavedPages.NONE);
-            } else if (expiresAtMillis > System.currentTimeMillis()) {
+                if (!writer.write(cache, key, stored.value(), stored.expiresAtMillis(), SavedPages.NONE)) {
+                    deleteExpired(cache, key);
+                }
+            } else {
                 merger.add(RdbValueConverter.fromRedis(value, PAGED));
                 writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));
             }
         } catch (CommandException e) {
-            writer.recordRejected(key, String.valueOf(e.getMessage()));
+            writer.reject(cache, key, String.valueOf(e.getMessage()));
         }
         discardParts();
+    }
+
+    private void deleteExpired(String cache, byte[] key) throws IOException, InterruptedException {
+        if (deletesExpired) {
+            writer.delete(cache, key);
+        }
     }
 
     /** Adds the pages of a large string to an upload, and returns its root. */
@@ -99,7 +110,7 @@ public final class RdbImporter implements AutoCloseable {
     }
 
     /** Discards the leading parts of the next value. */
-    public void discardParts() throws IOException {
+    void discardParts() throws IOException {
         if (parts != null) {
             parts.close();
         }
