@@ -11,6 +11,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.migration.load.BulkEntryWriter;
+import io.murmur.migration.load.PageDownloader;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;

@@ -1,10 +1,9 @@
-package io.murmur.cli.backup;
+package io.murmur.migration.load;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.migration.load.TransferClient;
 import io.murmur.model.Key;
 import io.murmur.node.transfer.PageLists;
 import java.io.IOException;
@@ -15,7 +14,7 @@ import java.util.List;
 /**
  * Downloads the pages that collections have gained since their previous download. Not thread-safe. All methods block.
  */
-final class PageDownloader {
+public final class PageDownloader {
 
     private static final int MAX_RECENT_PAGES = 1 << 16;
 
@@ -31,22 +30,22 @@ final class PageDownloader {
     private long retainedNanos;
 
     /** Receives pages, children before their parents. */
-    interface Sink {
+    public interface Sink {
         void add(Page page) throws IOException;
     }
 
-    PageDownloader(MurmurClient client, Sink sink) {
+    public PageDownloader(MurmurClient client, Sink sink) {
         this.client = client;
         this.sink = sink;
     }
 
     /** Forgets all earlier downloads. */
-    void reset() {
+    public void reset() {
         history.clear();
     }
 
     /** Downloads the new pages of a root that are not inline, and returns false if one is missing. */
-    boolean download(Key key, StoredRoot root) throws IOException {
+    public boolean download(Key key, StoredRoot root) throws IOException {
         retainedNanos = System.nanoTime();
         if (!download(new TransferClient(client, key), root.walk().next(Integer.MAX_VALUE))) {
             return false;

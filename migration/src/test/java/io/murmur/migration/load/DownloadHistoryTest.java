@@ -1,4 +1,4 @@
-package io.murmur.cli.backup;
+package io.murmur.migration.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.murmur.cli.backup;
+package io.murmur.migration.load;
 
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageName;
