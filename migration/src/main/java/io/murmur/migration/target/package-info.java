@@ -1,0 +1,5 @@
+/** Access to the Murmur cache that receives the data. */
+@NullMarked
+package io.murmur.migration.target;
+
+import org.jspecify.annotations.NullMarked;
