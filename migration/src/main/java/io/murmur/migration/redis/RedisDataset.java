@@ -1,0 +1,492 @@
+package io.murmur.migration.redis;
+
+import static io.murmur.migration.redis.RedisConnection.command;
+import static io.murmur.migration.redis.RedisConnection.fields;
+import static io.murmur.migration.redis.RedisConnection.list;
+import static io.murmur.migration.redis.RedisConnection.number;
+import static io.murmur.migration.redis.RedisConnection.text;
+
+import com.google.common.collect.Lists;
+import io.murmur.migration.data.DatabaseKey;
+import io.murmur.migration.data.Dataset;
+import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.redis.RedisSource.Shard;
+import io.murmur.model.Database;
+import io.murmur.model.Slots;
+import io.murmur.redis.rdb.DumpException;
+import io.murmur.redis.rdb.DumpPayload;
+import io.murmur.redis.rdb.RedisValue;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.HostAndPort;
+
+/**
+ * The keys of a Redis or Valkey deployment, which are read with {@code DUMP} and written with {@code RESTORE}. Reads
+ * work while writes are paused. Not thread-safe.
+ */
+public final class RedisDataset implements Dataset {
+    /** Allows for the {@code DUMP} of a very large collection. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final int MAX_BATCH_KEYS = 1_000;
+
+    /** The memory that the values of a batch may use in the server, unless it has only one key. */
+    private static final long MAX_BATCH_BYTES = 8 << 20;
+
+    /** Limits the time for which a transaction delays the server's other clients. */
+    private static final int MAX_TRANSACTION_KEYS = 100;
+
+    private static final int MAX_REDIRECTS = 5;
+
+    private final RedisSource source;
+    private final KeyFilter filter;
+    private final ServerConnections connections;
+
+    /** The states that keys had when their master was at an offset of its replication stream. */
+    public record Reading(String replicationId, long offset, List<KeyState> states) {}
+
+    /**
+     * A database on a server.
+     *
+     * @param isAsking whether the server is importing the keys, so that requests need {@code ASKING}
+     */
+    private record Route(HostAndPort server, int database, boolean isAsking) {}
+
+    /** Processes keys on one route, and returns the error replies for those that have failed. */
+    private interface RoutedRequest {
+        Map<DatabaseKey, ErrorReplyException> run(Route route, List<DatabaseKey> keys) throws IOException;
+    }
+
+    public RedisDataset(RedisSource source, KeyFilter filter) {
+        this.source = source;
+        this.filter = filter;
+        this.connections = new ServerConnections(source.login(), TIMEOUT);
+    }
+
+    // ---- scanning
+
+    /** Lists fewer keys at a time if their values are large, as {@link #inBatches} does. */
+    @Override
+    public void scan(KeyHandler handler) throws IOException, InterruptedException {
+        List<Shard> shards = source.shards();
+        if (!source.isCluster()) {
+            scanServer(shards.getFirst().master(), handler);
+            if (!shards.equals(source.shards())) {
+                throw new IOException("the master of " + source + " has changed during a scan");
+            }
+            return;
+        }
+        BitSet scanned = new BitSet();
+        for (Shard shard : shards) {
+            BitSet stable = source.stableSlots(shard.master());
+            scanServer(shard.master(), handler);
+            stable.and(source.stableSlots(shard.master()));
+            scanned.or(stable);
+        }
+        for (int slot = scanned.nextClearBit(0); slot < Slots.COUNT; slot = scanned.nextClearBit(slot + 1)) {
+            scanMovingSlot(slot, handler);
+        }
+    }
+
+    private void scanServer(HostAndPort server, KeyHandler handler) throws IOException, InterruptedException {
+        for (int database : keyCounts(server).keySet()) {
+            // A cursor is invalid after a restart, so the scan must fail with its connection.
+            try (RedisConnection connection = source.connect(server)) {
+                select(connection, database);
+                String cursor = "0";
+                do {
+                    List<?> reply = list(connection.call("SCAN", cursor, "COUNT", MAX_BATCH_KEYS));
+                    cursor = text(reply.get(0));
+                    inBatches(included(database, list(reply.get(1))), handler);
+                } while (!cursor.equals("0"));
+            } catch (ErrorReplyException e) {
+                throw e.explain(server);
+            }
+        }
+    }
+
+    /** Lists a slot whose keys may have moved to a master that was already scanned. Keys only move away from owners. */
+    private void scanMovingSlot(int slot, KeyHandler handler) throws IOException, InterruptedException {
+        List<Shard> ownerFirst = new ArrayList<>(source.shards());
+        ownerFirst.sort(Comparator.comparing(shard -> !shard.slots().get(slot)));
+        for (Shard shard : ownerFirst) {
+            for (int database : keyCounts(shard.master()).keySet()) {
+                List<byte[][]> request = List.<byte[][]>of(command("CLUSTER", "GETKEYSINSLOT", slot, Integer.MAX_VALUE));
+                List<?> names = connections.run(
+                        shard.master(),
+                        connection -> list(pipeline(connection, database, request).getFirst()));
+                inBatches(included(database, names), handler);
+            }
+        }
+    }
+
+    private List<DatabaseKey> included(int database, List<?> names) {
+        return names.stream()
+                .map(name -> new DatabaseKey(database, (byte[]) name))
+                .filter(filter::includes)
+                .toList();
+    }
+
+    /** Returns the number of keys in all databases that are not skipped, including keys that are. */
+    public long estimateSize() throws IOException {
+        long size = 0;
+        for (Shard shard : source.shards()) {
+            for (long count : keyCounts(shard.master()).values()) {
+                size += count;
+            }
+        }
+        return size;
+    }
+
+    /** Returns the number of keys in each database that has any and is not skipped. */
+    private SortedMap<Integer, Long> keyCounts(HostAndPort server) throws IOException {
+        SortedMap<Integer, Long> counts = new TreeMap<>();
+        for (Map.Entry<String, String> line : info(server, "keyspace").entrySet()) {
+            if (line.getKey().matches("db\\d+")) {
+                int database = Integer.parseInt(line.getKey().substring(2));
+                if (filter.includes(database)) {
+                    checkSupported(database);
+                    counts.put(database, Long.parseLong(line.getValue().split("[=,]", -1)[1]));
+                }
+            }
+        }
+        return counts;
+    }
+
+    private Map<String, String> info(HostAndPort server, String section) throws IOException {
+        return connections.run(server, connection -> fields(connection.call("INFO", section)));
+    }
+
+    private static void checkSupported(int database) throws MigrationException {
+        if (database >= Database.COUNT) {
+            throw new MigrationException("the source has keys in database " + database + ", but Murmur has only the"
+                    + " databases 0 to " + (Database.COUNT - 1) + ". Move the keys, or add --skip-database " + database);
+        }
+    }
+
+    /**
+     * Passes keys to a handler, in order, in batches whose values fit in memory together. Limits only the number of
+     * keys if the server forbids {@code MEMORY USAGE}.
+     */
+    public void inBatches(List<DatabaseKey> keys, KeyHandler handler) throws IOException, InterruptedException {
+        for (List<DatabaseKey> part : Lists.partition(keys, MAX_BATCH_KEYS)) {
+            Map<DatabaseKey, Long> sizes = sizes(part);
+            List<DatabaseKey> batch = new ArrayList<>();
+            long bytes = 0;
+            for (DatabaseKey key : part) {
+                long size = sizes.getOrDefault(key, 0L);
+                if (!batch.isEmpty() && bytes + size > MAX_BATCH_BYTES) {
+                    handler.accept(batch);
+                    batch = new ArrayList<>();
+                    bytes = 0;
+                }
+                batch.add(key);
+                bytes += size;
+            }
+            handler.accept(batch);
+        }
+    }
+
+    private Map<DatabaseKey, Long> sizes(List<DatabaseKey> keys) throws IOException {
+        Map<DatabaseKey, Long> sizes = new HashMap<>();
+        route(keys, (route, routed) -> {
+            List<@Nullable Object> replies = runForEach(route, routed, key -> command("MEMORY", "USAGE", key.name()));
+            for (int i = 0; i < routed.size(); i++) {
+                if (replies.get(i) instanceof Long size) {
+                    sizes.put(routed.get(i), size);
+                }
+            }
+            return Map.of();
+        });
+        return sizes;
+    }
+
+    // ---- reading
+
+    /** Holds all values in memory. {@link #inBatches} divides keys whose values may be large. */
+    @Override
+    public List<KeyState> read(List<DatabaseKey> keys) throws IOException {
+        Map<DatabaseKey, KeyState> states = new HashMap<>();
+        route(keys, (route, routed) -> {
+            Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
+            // A transaction with several keys fails while only some of them have moved.
+            for (Dump dump : dump(route, routed, source.isCluster() ? 1 : MAX_TRANSACTION_KEYS, false)) {
+                if (dump.reply() instanceof ErrorReplyException error) {
+                    dump.keys().forEach(key -> errors.put(key, error));
+                } else {
+                    dump.states().forEach(state -> states.put(state.key(), state));
+                }
+            }
+            return errors;
+        });
+        return keys.stream()
+                .map(key -> Objects.requireNonNullElseGet(states.get(key), () -> KeyState.absent(key)))
+                .toList();
+    }
+
+    /**
+     * Reads keys from one master together with its replication offset. Omits keys that belong to another master or
+     * whose slot is moving. A key that has expired is absent even if its deletion comes later in the stream.
+     *
+     * @return readings with distinct offsets, in ascending order
+     * @throws IOException if the server is not a master
+     */
+    public List<Reading> readAtOffsets(HostAndPort master, List<DatabaseKey> keys) throws IOException {
+        SortedMap<Long, Reading> readings = new TreeMap<>();
+        for (List<DatabaseKey> ofDatabase : group(keys, DatabaseKey::database).values()) {
+            Route route = new Route(master, ofDatabase.getFirst().database(), false);
+            for (Dump dump : dump(route, ofDatabase, MAX_TRANSACTION_KEYS, true)) {
+                if (dump.reply() instanceof ErrorReplyException error) {
+                    if (error.hasCode("MOVED", "ASK", "TRYAGAIN")) {
+                        continue;
+                    }
+                    if (!isMissingDatabase(error)) {
+                        throw error.explain(master);
+                    }
+                    add(readings, master, info(master, "replication"), Lists.transform(dump.keys(), KeyState::absent));
+                } else {
+                    add(readings, master, fields(list(dump.reply()).getFirst()), dump.states());
+                }
+            }
+        }
+        if (readings.isEmpty()) {
+            // A replica in a Cluster redirects all keys.
+            checkMaster(master, info(master, "replication"));
+        }
+        return List.copyOf(readings.values());
+    }
+
+    private static void add(
+            Map<Long, Reading> readings, HostAndPort master, Map<String, String> info, List<KeyState> states)
+            throws IOException {
+        checkMaster(master, info);
+        String id = Objects.requireNonNull(info.get("master_replid"));
+        long offset = Long.parseLong(Objects.requireNonNull(info.get("master_repl_offset")));
+        Reading reading = readings.computeIfAbsent(offset, ignored -> new Reading(id, offset, new ArrayList<>()));
+        if (!reading.replicationId().equals(id)) {
+            throw new IOException("the replication ID of " + master + " has changed");
+        }
+        reading.states().addAll(states);
+    }
+
+    private static void checkMaster(HostAndPort server, Map<String, String> info) throws IOException {
+        if (!RedisSource.isMaster(info)) {
+            throw new IOException(server + " is no longer a master");
+        }
+    }
+
+    /** The first error of a transaction, or else its replies, which end with a payload and a time for each key. */
+    private record Dump(List<DatabaseKey> keys, @Nullable Object reply) {
+        List<KeyState> states() throws IOException {
+            List<?> replies = list(reply);
+            List<KeyState> states = new ArrayList<>(keys.size());
+            int next = replies.size() - 2 * keys.size();
+            for (DatabaseKey key : keys) {
+                states.add(state(key, (byte[]) replies.get(next), number(replies.get(next + 1))));
+                next += 2;
+            }
+            return states;
+        }
+
+        private static KeyState state(DatabaseKey key, byte @Nullable [] payload, long expiresAtMillis)
+                throws MigrationException {
+            if (payload == null || expiresAtMillis == -2) {
+                return KeyState.absent(key);
+            }
+            checkSupported(key.database());
+            try {
+                RedisValue value = DumpPayload.read(payload, Integer.MAX_VALUE);
+                return new KeyState(key, value, expiresAtMillis == -1 ? RedisValue.Field.NEVER : expiresAtMillis);
+            } catch (DumpException e) {
+                throw MigrationException.forKey(key, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    /** Reads keys in pipelined transactions. In a Cluster, each transaction has keys of only one slot. */
+    private List<Dump> dump(Route route, List<DatabaseKey> keys, int keysPerTransaction, boolean hasOffset)
+            throws IOException {
+        Collection<List<DatabaseKey>> groups =
+                source.isCluster() ? group(keys, DatabaseKey::slot).values() : List.of(keys);
+        List<List<DatabaseKey>> transactions = new ArrayList<>();
+        groups.forEach(group -> transactions.addAll(Lists.partition(group, keysPerTransaction)));
+        List<byte[][]> commands = new ArrayList<>();
+        List<Integer> ends = new ArrayList<>();
+        for (List<DatabaseKey> transaction : transactions) {
+            if (route.isAsking()) {
+                commands.add(command("ASKING"));
+            }
+            commands.add(command("MULTI"));
+            if (hasOffset) {
+                commands.add(command("INFO", "replication"));
+            }
+            for (DatabaseKey key : transaction) {
+                commands.add(command("DUMP", key.name()));
+                commands.add(command("PEXPIRETIME", key.name()));
+            }
+            commands.add(command("EXEC"));
+            ends.add(commands.size());
+        }
+        List<@Nullable Object> replies = run(route, commands);
+        List<Dump> dumps = new ArrayList<>();
+        for (int i = 0; i < transactions.size(); i++) {
+            dumps.add(new Dump(transactions.get(i), outcome(replies.subList(i == 0 ? 0 : ends.get(i - 1), ends.get(i)))));
+        }
+        return dumps;
+    }
+
+    /** Returns the first error in the replies to a transaction, or else the reply to {@code EXEC}. */
+    private static @Nullable Object outcome(List<?> replies) {
+        for (Object reply : replies) {
+            if ((reply instanceof List<?> results ? outcome(results) : reply) instanceof ErrorReplyException error) {
+                return error;
+            }
+        }
+        return replies.getLast();
+    }
+
+    // ---- writing
+
+    @Override
+    public void write(List<KeyState> states) throws IOException {
+        Map<DatabaseKey, KeyState> byKey = new LinkedHashMap<>();
+        states.forEach(state -> byKey.put(state.key(), state));
+        route(byKey.keySet(), (route, keys) -> {
+            Map<DatabaseKey, byte[][]> commands = new HashMap<>();
+            for (DatabaseKey key : keys) {
+                KeyState state = Objects.requireNonNull(byKey.get(key));
+                RedisValue value = state.value();
+                long expiry = state.expiresAtMillis() == RedisValue.Field.NEVER ? 0 : state.expiresAtMillis();
+                commands.put(key, value == null ? command("DEL", key.name()) : command("RESTORE", key.name(), expiry, DumpPayload.write(value), "REPLACE", "ABSTTL"));
+            }
+            List<@Nullable Object> replies = runForEach(route, keys, key -> Objects.requireNonNull(commands.get(key)));
+            Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
+            for (int i = 0; i < keys.size(); i++) {
+                if (replies.get(i) instanceof ErrorReplyException error) {
+                    if (error.hasCode("ERR")) {
+                        throw MigrationException.forKey(keys.get(i), route.server() + " replied " + error.getMessage());
+                    }
+                    errors.put(keys.get(i), error);
+                }
+            }
+            return errors;
+        });
+    }
+
+    // ---- routing
+
+    /** Runs a request on the masters of the keys, and follows redirections. Ignores databases that do not exist. */
+    private void route(Collection<DatabaseKey> keys, RoutedRequest request) throws IOException {
+        if (keys.isEmpty()) {
+            return;
+        }
+        List<Shard> shards = source.shards();
+        Map<Route, List<DatabaseKey>> pending = group(keys, key -> new Route(owner(shards, key), key.database(), false));
+        for (int redirects = 0; !pending.isEmpty(); redirects++) {
+            Map<Route, List<DatabaseKey>> redirected = new LinkedHashMap<>();
+            for (Map.Entry<Route, List<DatabaseKey>> part : pending.entrySet()) {
+                Route route = part.getKey();
+                for (Map.Entry<DatabaseKey, ErrorReplyException> failure :
+                        request.run(route, part.getValue()).entrySet()) {
+                    ErrorReplyException error = failure.getValue();
+                    if (error.hasCode("MOVED", "ASK") && redirects < MAX_REDIRECTS) {
+                        HostAndPort server = source.redirectTarget(error, route.server());
+                        redirected
+                                .computeIfAbsent(
+                                        new Route(server, route.database(), error.hasCode("ASK")),
+                                        ignored -> new ArrayList<>())
+                                .add(failure.getKey());
+                    } else if (!isMissingDatabase(error)) {
+                        throw error.explain(route.server());
+                    }
+                }
+            }
+            pending = redirected;
+        }
+    }
+
+    private static HostAndPort owner(List<Shard> shards, DatabaseKey key) {
+        int slot = key.slot();
+        return shards.stream()
+                .filter(shard -> shard.slots().get(slot))
+                .findFirst()
+                .orElseThrow()
+                .master();
+    }
+
+    private static <T> Map<T, List<DatabaseKey>> group(Collection<DatabaseKey> keys, Function<DatabaseKey, T> by) {
+        Map<T, List<DatabaseKey>> groups = new LinkedHashMap<>();
+        keys.forEach(key -> groups.computeIfAbsent(by.apply(key), ignored -> new ArrayList<>())
+                .add(key));
+        return groups;
+    }
+
+    /** Runs one command for each key, and returns its replies. */
+    private List<@Nullable Object> runForEach(
+            Route route, List<DatabaseKey> keys, Function<DatabaseKey, byte[][]> toCommand) throws IOException {
+        List<byte[][]> commands = new ArrayList<>();
+        for (DatabaseKey key : keys) {
+            if (route.isAsking()) {
+                commands.add(command("ASKING"));
+            }
+            commands.add(toCommand.apply(key));
+        }
+        List<@Nullable Object> replies = run(route, commands);
+        return route.isAsking() ? Lists.transform(Lists.partition(replies, 2), RedisDataset::outcome) : replies;
+    }
+
+    private List<@Nullable Object> run(Route route, List<byte[][]> commands) throws IOException {
+        return connections.run(route.server(), connection -> pipeline(connection, route.database(), commands));
+    }
+
+    /** Runs commands in a database, and returns to database 0. If it cannot be selected, each reply is that error. */
+    private static List<@Nullable Object> pipeline(RedisConnection connection, int database, List<byte[][]> commands)
+            throws IOException {
+        try {
+            select(connection, database);
+        } catch (ErrorReplyException e) {
+            return new ArrayList<>(Collections.nCopies(commands.size(), e));
+        }
+        List<@Nullable Object> replies = connection.pipeline(commands);
+        if (database != 0) {
+            try {
+                connection.call("SELECT", 0);
+            } catch (ErrorReplyException e) {
+                connection.close();
+            }
+        }
+        return replies;
+    }
+
+    private static void select(RedisConnection connection, int database) throws IOException {
+        if (database != 0) {
+            connection.call("SELECT", database);
+        }
+    }
+
+    private static boolean isMissingDatabase(ErrorReplyException error) {
+        String reply = String.valueOf(error.getMessage());
+        return reply.startsWith("ERR DB index is out of range") || reply.startsWith("ERR SELECT is not allowed");
+    }
+
+    @Override
+    public void close() {
+        connections.close();
+    }
+}

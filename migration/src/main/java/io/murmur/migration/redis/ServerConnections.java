@@ -1,0 +1,57 @@
+package io.murmur.migration.redis;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import redis.clients.jedis.HostAndPort;
+
+/** Keeps one connection to each server that has been used. Not thread-safe. */
+final class ServerConnections implements AutoCloseable {
+    private final RedisLogin login;
+    private final Duration timeout;
+    private final Map<HostAndPort, RedisConnection> connections = new HashMap<>();
+
+    /** Commands that may safely run twice. */
+    interface Request<T> {
+        T run(RedisConnection connection) throws IOException;
+    }
+
+    ServerConnections(RedisLogin login, Duration timeout) {
+        this.login = login;
+        this.timeout = timeout;
+    }
+
+    /**
+     * Runs a request. Repeats it on a new connection if an old one fails, because servers close idle connections.
+     * Errors are {@linkplain ErrorReplyException#explain explained}.
+     */
+    <T> T run(HostAndPort address, Request<T> request) throws IOException {
+        RedisConnection old = connections.get(address);
+        boolean isReused = old != null && old.isOpen();
+        RedisConnection connection = old != null && isReused ? old : connect(address);
+        try {
+            return request.run(connection);
+        } catch (ErrorReplyException e) {
+            throw e.explain(address);
+        } catch (IOException e) {
+            if (isReused && !connection.isOpen()) {
+                return run(address, request);
+            }
+            throw e;
+        }
+    }
+
+    private RedisConnection connect(HostAndPort address) throws IOException {
+        RedisConnection connection = new RedisConnection(address, login);
+        connections.put(address, connection);
+        connection.setTimeout(timeout);
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        connections.values().forEach(RedisConnection::close);
+        connections.clear();
+    }
+}
