@@ -199,9 +199,13 @@ class RespTest {
 
     @Test
     void rejectsUnknownAndUnsupportedCommands() throws Exception {
-        assertThat(client.run("XDELEX s IDS 1 1-0"))
-                .isEqualTo("(error) ERR unknown command 'xdelex': the stream commands added in Redis 8 are not"
-                        + " supported; use XACK, XDEL and XCLAIM");
+        assertThat(client.run("ARSET a 0 v"))
+                .isEqualTo("(error) ERR unknown command 'arset': arrays are not supported; use a list or a hash");
+        assertThat(client.run("JSON.SET j $ 1")).endsWith("Redis modules are not supported");
+        for (String command : List.of("SAVE", "BGSAVE", "REPLCONF rdb-only 1", "SYNC")) {
+            assertThat(client.run(command)).contains("murmur export");
+        }
+        assertThat(client.run("REPLICAOF old 6379")).contains("murmur migrate");
         assertThat(client.run("FOO bar"))
                 .isEqualTo("(error) ERR unknown command 'FOO', with args beginning with: 'bar' ");
         assertThat(client.run("DEBUG SLEEP 1")).isEqualTo("(error) ERR DEBUG is not supported");

@@ -9,6 +9,7 @@ import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Database;
+import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.Version;
@@ -196,13 +197,16 @@ public final class RespPort implements RespServer.Host {
                         new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis))
                 .put(CommandFamily.CHANNEL, new PubSubCommands(this::channels, backend.pubSub()::capacity))
                 .put(CommandFamily.MURMUR, new MurmurCommands(node.caches()))
-                .put(CommandFamily.GENERIC, new WaitCommand(this::countReplicasWithVersion))
+                .put(CommandFamily.GENERIC, new WaitCommand(this::countReplicasWithVersion, this::isFsynced))
                 .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
                 .put(CommandFamily.SCRIPT, scripts)
                 .put(
                         CommandFamily.STREAM,
                         new StreamCommands(
-                                keys, waiters, node.profile().limits().maxFlatBytes()))
+                                keys,
+                                waiters,
+                                node.profile().limits().maxFlatBytes(),
+                                () -> backend.data().ring().version()))
                 .putAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()))
                 .build();
     }
@@ -447,6 +451,11 @@ public final class RespPort implements RespServer.Host {
      */
     private CompletableFuture<RedisTopology> sentinelTopology() {
         return sentinelNotifier.refresh();
+    }
+
+    private boolean isFsynced(String cacheName) {
+        CacheSettings cache = node.caches().get(cacheName);
+        return (cache == null ? settings.cache() : cache).durability() == Durability.FSYNC;
     }
 
     private CompletableFuture<Integer> countReplicasWithVersion(Key key, Version version) {

@@ -2,6 +2,8 @@ package io.murmur.datatypes.stream;
 
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -24,6 +26,18 @@ public final class ConsumerGroup {
     /** The minimum interval at which {@link #markSeen} changes the stream for one consumer. */
     public static final long SEEN_INTERVAL_MILLIS = 10_000;
 
+    /**
+     * The name of the hidden consumer that owns the {@linkplain #release released} entries. Its {@link
+     * GroupConsumer#seenMillis} counts the releases. Older releases of Murmur, and Redis after a {@code RESTORE}, treat it
+     * as an ordinary consumer whose entries have been idle since 1970.
+     */
+    public static final String RELEASED = "murmur:released";
+
+    private static final byte[] RELEASED_NAME = RELEASED.getBytes(StandardCharsets.US_ASCII);
+
+    /** Limits the work of one call of {@link #indexByTime}. */
+    static final int MAX_INDEXED_AT_ONCE = 10_000;
+
     private static final byte[] NO_VALUE = {};
 
     private final EntryStream stream;
@@ -31,8 +45,12 @@ public final class ConsumerGroup {
     private final Section consumers;
     private final Section pending;
     private final Section pendingByConsumer;
+    private final Section pendingByTime;
     private StreamId lastDelivered;
     private long entriesRead;
+
+    /** The greatest ID that {@link #pendingByTime} covers, or null if the group has no such index. */
+    private @Nullable StreamId lastIndexed;
 
     ConsumerGroup(EntryStream stream, byte[] name, StreamId lastDelivered, long entriesRead) {
         this.stream = stream;
@@ -40,19 +58,25 @@ public final class ConsumerGroup {
         this.consumers = stream.section(EntryStream.CONSUMERS).part(name);
         this.pending = stream.section(EntryStream.PENDING).part(name);
         this.pendingByConsumer = stream.section(EntryStream.PENDING_BY_CONSUMER).part(name);
+        this.pendingByTime = pendingByConsumer.unnamedPart(MAX_NAME_BYTES);
         this.lastDelivered = lastDelivered;
         this.entriesRead = entriesRead;
     }
 
     static ConsumerGroup decode(EntryStream stream, byte[] name, byte[] position) {
         WireReader in = new WireReader(position);
-        return new ConsumerGroup(stream, name, StreamId.read(in), in.readVarint());
+        ConsumerGroup group = new ConsumerGroup(stream, name, StreamId.read(in), in.readVarint());
+        group.lastIndexed = in.remaining() > 0 ? StreamId.read(in) : null;
+        return group;
     }
 
     void storePosition() {
         WireWriter out = new WireWriter();
         lastDelivered.write(out);
         out.writeVarint(entriesRead);
+        if (lastIndexed != null) {
+            lastIndexed.write(out);
+        }
         stream.section(EntryStream.GROUPS).put(name, out.toByteArray());
     }
 
@@ -148,11 +172,12 @@ public final class ConsumerGroup {
     /** Records that some of a consumer's pending entries are delivered again. Deleted entries do not count. */
     public void redeliver(byte[] consumer, List<StreamId> ids, long nowMillis) {
         pending.prefetch(ids, true);
+        prefetchTimeIndex(ids);
         stream.prefetch(ids, false);
         for (StreamId id : ids) {
             if (stream.contains(id)) {
-                long deliveries = Objects.requireNonNull(pending(id)).deliveryCount();
-                assign(new PendingEntry(id, consumer, nowMillis, deliveries + 1));
+                long deliveries = Objects.requireNonNull(pending(id)).nextDeliveryCount();
+                assign(new PendingEntry(id, consumer, nowMillis, deliveries));
             }
         }
         markSeen(consumer, nowMillis);
@@ -171,6 +196,7 @@ public final class ConsumerGroup {
                 ids.stream().map(this::pending).filter(Objects::nonNull).toList(),
                 PendingEntry::consumer,
                 PendingEntry::id);
+        prefetchTimeIndex(ids);
         if (newOwner != null) {
             pendingByConsumer.part(newOwner).prefetch(ids, false);
         }
@@ -212,7 +238,11 @@ public final class ConsumerGroup {
         if (consumer == null) {
             return pending.range(first, last, limit, PendingEntry::decode);
         }
-        List<StreamId> ids = pendingByConsumer.part(consumer).range(first, last, limit, (id, none) -> StreamId.of(id));
+        return pending(pendingByConsumer.part(consumer).range(first, last, limit, (id, none) -> StreamId.of(id)));
+    }
+
+    /** Returns several entries, which must all be pending. */
+    public List<PendingEntry> pending(List<StreamId> ids) {
         pending.prefetch(ids, true);
         return ids.stream().map(id -> Objects.requireNonNull(pending(id))).toList();
     }
@@ -249,6 +279,10 @@ public final class ConsumerGroup {
         byte[] key = entry.id().bytes();
         PendingEntry previous = pending(entry.id());
         pending.put(key, entry.encode());
+        if (isIndexed(entry.id())) {
+            removeFromTimeIndex(previous);
+            pendingByTime.put(timeKey(entry), NO_VALUE);
+        }
         if (previous != null) {
             if (Arrays.equals(previous.consumer(), entry.consumer())) {
                 return;
@@ -265,19 +299,155 @@ public final class ConsumerGroup {
         if (entry != null) {
             pending.remove(id.bytes());
             pendingByConsumer.part(entry.consumer()).remove(id.bytes());
+            removeFromTimeIndex(entry);
         }
         return entry != null;
     }
 
-    // ---- consumers
+    // ---- released entries
 
-    public long consumerCount() {
-        return consumers.size();
+    /** Returns whether a consumer's name is {@link #RELEASED}. */
+    public static boolean isReleased(byte[] consumer) {
+        return Arrays.equals(consumer, RELEASED_NAME);
     }
 
-    /** Returns all consumers, ordered by name. Also requests the pages that have their pending counts. */
+    /**
+     * Makes an entry pending without a visible consumer, so that any consumer can claim it at once. Released entries
+     * count as idle for longer than all others, in the order of their release.
+     */
+    public void release(StreamId id, long deliveryCount) {
+        GroupConsumer owner = consumers.get(RELEASED_NAME, GroupConsumer::decode);
+        long releases = owner == null ? 0 : owner.seenMillis();
+        consumers.put(
+                RELEASED_NAME, new GroupConsumer(RELEASED_NAME, releases + 1, GroupConsumer.NEVER_ACTIVE).encode());
+        assign(new PendingEntry(id, RELEASED_NAME, releases, deliveryCount));
+    }
+
+    /** Requests the pages that are needed to release several entries. Call it before a loop over the IDs. */
+    public void prefetchForRelease(List<StreamId> ids) {
+        prefetch(ids, RELEASED_NAME);
+    }
+
+    public long releasedCount() {
+        return pendingCount(RELEASED_NAME);
+    }
+
+    // ---- the index by delivery time
+
+    /** Returns whether the index by delivery time has all pending entries that exist in the stream. */
+    public boolean isIndexedByTime() {
+        return StreamId.MAX.equals(lastIndexed) || pendingCount() == 0;
+    }
+
+    /**
+     * Creates the index of pending entries by delivery time, or extends it by {@link #MAX_INDEXED_AT_ONCE} entries. Later
+     * changes maintain it. Only groups that need the index have one, because it makes each delivery more expensive.
+     * Requires cluster version 5: older nodes would not maintain it.
+     */
+    public void indexByTime() {
+        if (StreamId.MAX.equals(lastIndexed)) {
+            return;
+        }
+        long from = lastIndexed == null ? 0 : pending.countUpTo(lastIndexed);
+        List<PendingEntry> entries = pending.range(from, pending.size(), MAX_INDEXED_AT_ONCE, PendingEntry::decode);
+        List<byte[]> keys = entries.stream().map(ConsumerGroup::timeKey).toList();
+        pendingByTime.prefetchKeys(keys);
+        keys.forEach(key -> pendingByTime.put(key, NO_VALUE));
+        lastIndexed = entries.size() < MAX_INDEXED_AT_ONCE
+                ? StreamId.MAX
+                : entries.getLast().id();
+        storePosition();
+    }
+
+    /** Returns the number of indexed entries that were last delivered at least {@code minIdleMillis} ago. */
+    public long idleCount(long minIdleMillis, long nowMillis) {
+        // Another node's clock may be ahead, and its deliveries have been idle for 0 ms.
+        return minIdleMillis == 0
+                ? pendingByTime.size()
+                : pendingByTime.countBefore(timeKey(Math.max(0, nowMillis - minIdleMillis + 1), StreamId.MIN));
+    }
+
+    /** Returns the first {@code limit} indexed IDs, ordered by delivery time and then by ID. */
+    public List<StreamId> longestIdle(long limit) {
+        return pendingByTime.range(
+                0,
+                pendingByTime.size(),
+                limit,
+                (key, none) -> StreamId.of(Arrays.copyOfRange(key, Long.BYTES, key.length)));
+    }
+
+    /** Returns the delivery time at a position of the index, or {@link Long#MAX_VALUE} beyond its end. */
+    public long deliveredMillisAt(long position) {
+        List<Long> times = pendingByTime.range(
+                position,
+                pendingByTime.size(),
+                1,
+                (key, none) -> ByteBuffer.wrap(key).getLong());
+        return times.isEmpty() ? Long.MAX_VALUE : times.getFirst();
+    }
+
+    /**
+     * Delivers some of the {@link #longestIdle} entries to a consumer. Those that were deleted from the stream stay
+     * pending, but leave the index, so that no later call examines them again.
+     */
+    public void claim(byte[] consumer, List<StreamId> ids, long nowMillis) {
+        prefetch(ids, consumer);
+        for (StreamId id : ids) {
+            PendingEntry entry = Objects.requireNonNull(pending(id));
+            if (stream.contains(id)) {
+                assign(new PendingEntry(id, consumer, nowMillis, entry.nextDeliveryCount()));
+            } else {
+                removeFromTimeIndex(entry);
+            }
+        }
+        if (ids.stream().anyMatch(stream::contains)) {
+            markActive(consumer, nowMillis);
+        }
+    }
+
+    private boolean isIndexed(StreamId id) {
+        return lastIndexed != null && !id.isAfter(lastIndexed);
+    }
+
+    private void removeFromTimeIndex(@Nullable PendingEntry entry) {
+        if (entry != null && isIndexed(entry.id())) {
+            pendingByTime.remove(timeKey(entry));
+        }
+    }
+
+    private void prefetchTimeIndex(List<StreamId> ids) {
+        if (lastIndexed != null) {
+            pendingByTime.prefetchKeys(ids.stream()
+                    .map(this::pending)
+                    .filter(Objects::nonNull)
+                    .map(ConsumerGroup::timeKey)
+                    .toList());
+        }
+    }
+
+    private static byte[] timeKey(PendingEntry entry) {
+        return timeKey(entry.deliveredMillis(), entry.id());
+    }
+
+    private static byte[] timeKey(long deliveredMillis, StreamId id) {
+        return ByteBuffer.allocate(Long.BYTES + StreamId.BYTES)
+                .putLong(deliveredMillis)
+                .put(id.bytes())
+                .array();
+    }
+
+    // ---- consumers
+
+    /** Returns the number of {@link #consumers()}. */
+    public long consumerCount() {
+        return consumers.size() - (consumers.contains(RELEASED_NAME) ? 1 : 0);
+    }
+
+    /** Returns all consumers but {@link #RELEASED}, by name. Also requests the pages that have their pending counts. */
     public List<GroupConsumer> consumers() {
-        List<GroupConsumer> all = consumers.all(GroupConsumer::decode);
+        List<GroupConsumer> all = consumers.all(GroupConsumer::decode).stream()
+                .filter(consumer -> !isReleased(consumer.name()))
+                .toList();
         pendingByConsumer.prefetchInParts(all, GroupConsumer::name, consumer -> StreamId.MIN);
         pendingByConsumer.prefetchInParts(all, GroupConsumer::name, consumer -> StreamId.MAX);
         return all;
@@ -325,8 +495,14 @@ public final class ConsumerGroup {
         }
         Section owned = pendingByConsumer.part(consumer);
         List<StreamId> ids = owned.all((id, none) -> StreamId.of(id));
-        pending.prefetch(ids, false);
-        ids.forEach(id -> pending.remove(id.bytes()));
+        pending.prefetch(ids, lastIndexed != null);
+        prefetchTimeIndex(ids);
+        for (StreamId id : ids) {
+            if (isIndexed(id)) {
+                removeFromTimeIndex(pending(id));
+            }
+            pending.remove(id.bytes());
+        }
         owned.clear();
         stream.record(StreamEvent.CONSUMER_DELETED);
         return ids.size();

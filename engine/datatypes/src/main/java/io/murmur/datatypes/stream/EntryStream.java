@@ -6,10 +6,12 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.Root;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ public final class EntryStream implements StoredCollection {
     /** Maps (group, ID) to a {@link PendingEntry}. */
     static final int PENDING = 3;
 
-    /** Indexes the pending entries by (group, consumer, ID). */
+    /** Indexes the pending entries by (group, consumer, ID), and for some groups also by (group, delivery time, ID). */
     static final int PENDING_BY_CONSUMER = 4;
 
     private static final int TREE_COUNT = 5;
@@ -222,10 +224,98 @@ public final class EntryStream implements StoredCollection {
 
     /** Removes the oldest entries without reading them. The count must not exceed the length. */
     public void removeOldest(long count) {
+        trim(0, count);
+    }
+
+    /** Like {@link #removeOldest}, but also removes these entries from the pending entries of all groups. */
+    public void removeOldestWithReferences(long count) {
         if (count > 0) {
-            entries.removeFirst(count);
+            removeReferences(pendingIds(groups(), 0, count));
+            removeOldest(count);
+        }
+    }
+
+    /**
+     * Removes the oldest entries that are not {@linkplain #referenced referenced}, and returns their number. Reads only
+     * the entries that it skips.
+     *
+     * @param end the index from which all entries are kept
+     */
+    public long removeOldestUnreferenced(long maxCount, long end) {
+        if (maxCount == 0) {
+            return 0;
+        }
+        List<ConsumerGroup> groups = groups();
+        long candidates = Math.min(end, countUpTo(lastDeliveredToAll(groups)));
+        long removed = 0;
+        long kept = 0;
+        for (long window = maxCount; removed < maxCount && removed + kept < candidates; window *= 2) {
+            long examined = Math.min(candidates, removed + kept + window);
+            for (StreamId pending : pendingIds(groups, kept, examined - removed)) {
+                removed += trim(kept, Math.min(countBefore(pending) - kept, maxCount - removed));
+                kept++;
+            }
+            removed += trim(kept, Math.min(examined - removed - kept, maxCount - removed));
+        }
+        return removed;
+    }
+
+    private long trim(long from, long count) {
+        if (count > 0) {
+            entries.removeRange(from, count);
             record(StreamEvent.TRIMMED);
         }
+        return count;
+    }
+
+    /** Returns the IDs of the entries in a non-empty range of indexes that are pending in some group, in order. */
+    private List<StreamId> pendingIds(List<ConsumerGroup> groups, long from, long to) {
+        StreamId first = entries.idAt(from);
+        StreamId last = entries.idAt(to - 1);
+        List<StreamId> ids = groups.stream()
+                .flatMap(group -> group.pending(first, last, Long.MAX_VALUE, null).stream())
+                .map(PendingEntry::id)
+                .sorted()
+                .distinct()
+                .toList();
+        prefetch(ids, false);
+        return ids.stream().filter(this::contains).toList();
+    }
+
+    /** Returns the IDs that some group has not received yet, or has not acknowledged. Their entries need not exist. */
+    public Set<StreamId> referenced(List<StreamId> ids) {
+        List<ConsumerGroup> groups = groups();
+        StreamId lastDelivered = lastDeliveredToAll(groups);
+        prefetchPending(groups, ids);
+        return ids.stream()
+                .filter(id -> id.isAfter(lastDelivered) || groups.stream().anyMatch(group -> group.pending(id) != null))
+                .collect(Collectors.toSet());
+    }
+
+    /** Removes IDs from the pending entries of all groups. */
+    public void removeReferences(List<StreamId> ids) {
+        List<ConsumerGroup> groups = groups();
+        prefetchPending(groups, ids);
+        for (ConsumerGroup group : groups) {
+            group.prefetch(ids, null);
+            ids.forEach(group::acknowledge);
+        }
+    }
+
+    /** Requests the pages of the first ID in all groups together, and then those of the other IDs for each group. */
+    private void prefetchPending(List<ConsumerGroup> groups, List<StreamId> ids) {
+        Section pending = section(PENDING);
+        if (!ids.isEmpty()) {
+            pending.prefetchInParts(groups, ConsumerGroup::name, group -> ids.getFirst());
+            groups.forEach(group -> pending.part(group.name()).prefetch(ids, true));
+        }
+    }
+
+    private static StreamId lastDeliveredToAll(List<ConsumerGroup> groups) {
+        return groups.stream()
+                .map(ConsumerGroup::lastDelivered)
+                .min(Comparator.naturalOrder())
+                .orElse(StreamId.MAX);
     }
 
     /** Returns a group, or null if it does not exist. Use only one object for a group at a time. */

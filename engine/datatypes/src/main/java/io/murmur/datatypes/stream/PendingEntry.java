@@ -6,9 +6,25 @@ import io.murmur.protocol.wire.WireWriter;
 /**
  * Records that an entry was delivered to a consumer and has not been acknowledged. The entry may have been deleted.
  *
- * @param deliveredMillis the time of the last delivery
+ * @param deliveredMillis the time of the last delivery; for a {@linkplain #isReleased released} entry, a small number
+ *     that increases with each release
  */
 public record PendingEntry(StreamId id, byte[] consumer, long deliveredMillis, long deliveryCount) {
+
+    /** Returns whether the entry waits for a new consumer; see {@link ConsumerGroup#release}. */
+    public boolean isReleased() {
+        return ConsumerGroup.isReleased(consumer);
+    }
+
+    /** Returns whether the entry is released, or was last delivered at least {@code minIdleMillis} ago. */
+    public boolean isIdle(long minIdleMillis, long nowMillis) {
+        return isReleased() || idleMillis(nowMillis) >= minIdleMillis;
+    }
+
+    /** Returns the delivery count after one more delivery. It does not overflow. */
+    public long nextDeliveryCount() {
+        return deliveryCount == Long.MAX_VALUE ? deliveryCount : deliveryCount + 1;
+    }
 
     /** Returns the time since the last delivery. It is never negative, although the clocks of nodes differ. */
     public long idleMillis(long nowMillis) {

@@ -39,6 +39,13 @@ final class Section {
         return new Section(tree, fullKey(out.toByteArray()), onChange);
     }
 
+    /** Returns a part that overlaps no part whose name has at most {@code maxNameBytes}. */
+    Section unnamedPart(int maxNameBytes) {
+        WireWriter out = new WireWriter();
+        out.writeVarint(maxNameBytes + 1);
+        return new Section(tree, fullKey(out.toByteArray()), onChange);
+    }
+
     long size() {
         return end() - start();
     }
@@ -59,7 +66,12 @@ final class Section {
 
     /** Returns the number of smaller IDs. */
     long countBefore(StreamId id) {
-        return tree.lowerBound(fullKey(id.bytes())) - start();
+        return countBefore(id.bytes());
+    }
+
+    /** Returns the number of smaller keys. */
+    long countBefore(byte[] key) {
+        return tree.lowerBound(fullKey(key)) - start();
     }
 
     /** Returns the number of smaller or equal IDs. */
@@ -106,6 +118,11 @@ final class Section {
         tree.prefetch(ids.stream().map(id -> fullKey(id.bytes())).toList(), withValues);
     }
 
+    /** Requests the pages of several keys together, except those of large values. */
+    void prefetchKeys(List<byte[]> keys) {
+        tree.prefetch(keys.stream().map(this::fullKey).toList(), false);
+    }
+
     /** Requests the pages of one ID in each of several parts together. */
     <T> void prefetchInParts(List<T> items, Function<T, byte[]> name, Function<T, StreamId> id) {
         tree.prefetch(
@@ -135,16 +152,17 @@ final class Section {
         return isRemoved;
     }
 
-    void removeFirst(long count) {
+    /** Removes {@code count} elements from an index, without reading them. */
+    void removeRange(long from, long count) {
         if (count > 0) {
-            long start = start();
-            tree.removeRange(start, start + count);
+            long first = start() + from;
+            tree.removeRange(first, first + count);
             onChange.run();
         }
     }
 
     void clear() {
-        removeFirst(size());
+        removeRange(0, size());
     }
 
     private long start() {

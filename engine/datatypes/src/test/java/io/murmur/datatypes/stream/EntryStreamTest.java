@@ -12,6 +12,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -168,6 +169,105 @@ class EntryStreamTest {
             change(stream -> stream.createGroup(name, StreamId.MIN, 0));
             owners.clear();
             assertThat(inGroup(name, ConsumerGroup::consumers)).isEmpty();
+        }
+    }
+
+    @Test
+    void timeIndexHasThePendingEntriesAfterEachChange() {
+        fill(150);
+        change(stream -> stream.createGroup(GROUP, StreamId.MIN, 0));
+        Random random = new Random(3);
+        for (int step = 1; step <= 400; step++) {
+            changeDeliveriesRandomly(random, step);
+            if (step >= 50) {
+                change(stream -> requireNonNull(stream.group(GROUP)).indexByTime());
+                List<StreamId> expected =
+                        inGroup(GROUP, group -> group.pending(StreamId.MIN, StreamId.MAX, 1000, null)).stream()
+                                .sorted(Comparator.comparingLong(PendingEntry::deliveredMillis))
+                                .map(PendingEntry::id)
+                                .toList();
+                List<StreamId> indexed = inGroup(GROUP, group -> group.longestIdle(1000));
+                assertThat(indexed).isEqualTo(expected);
+            }
+        }
+    }
+
+    private void changeDeliveriesRandomly(Random random, long nowMillis) {
+        byte[] consumer = NAMES.get(random.nextInt(NAMES.size()));
+        StreamId id = id(1 + random.nextInt(150));
+        int choice = random.nextInt(21) / 4;
+        change(stream -> {
+            ConsumerGroup group = requireNonNull(stream.group(GROUP));
+            switch (choice) {
+                case 0 -> group.deliver(consumer, 2, true, nowMillis);
+                case 1 -> group.acknowledge(id);
+                case 2 -> group.release(id, 1);
+                case 3 -> group.claim(consumer, group.longestIdle(2), nowMillis);
+                case 4 -> group.redeliver(consumer, group.pendingIds(consumer, 0, group.pendingCount(consumer)), 0);
+                default -> group.deleteConsumer(consumer);
+            }
+        });
+    }
+
+    @Test
+    void buildsLargeTimeIndexInStepsAndThenReadsFewPages() {
+        disk = new MemoryPages(TreeShape.DEFAULT, () -> ID);
+        int count = ConsumerGroup.MAX_INDEXED_AT_ONCE + 100;
+        fill(count);
+        change(stream -> stream.createGroup(GROUP, StreamId.MIN, 0).deliver(GROUP, count, true, 5));
+        change(stream -> requireNonNull(stream.group(GROUP)).indexByTime());
+        assertThat(inGroup(GROUP, ConsumerGroup::isIndexedByTime)).isFalse();
+        inGroup(GROUP, group -> group.acknowledge(id(1)) && group.acknowledge(id(count)));
+        change(stream -> requireNonNull(stream.group(GROUP)).indexByTime());
+        long idle = inGroup(GROUP, group -> group.idleCount(1, 6));
+        assertThat(idle).isEqualTo(count - 2);
+        assertThat(disk.pages()).hasSizeGreaterThan(100);
+
+        List<Consumer<EntryStream>> operations = List.of(
+                stream -> requireNonNull(stream.group(GROUP)).release(id(5000), 0),
+                stream -> {
+                    ConsumerGroup group = requireNonNull(stream.group(GROUP));
+                    group.claim(GROUP, group.longestIdle(2), 9);
+                },
+                stream -> stream.referenced(List.of(id(7000))),
+                stream -> stream.removeReferences(List.of(id(7000))),
+                stream -> stream.removeOldestWithReferences(5));
+        for (Consumer<EntryStream> operation : operations) {
+            change(operation);
+            assertThat(pagesRead).isLessThan(25);
+        }
+    }
+
+    @Test
+    void trimsOnlyEntriesThatAllGroupsHaveAcknowledged() {
+        fill(300);
+        Random random = new Random(4);
+        TreeSet<StreamId> model = new TreeSet<>();
+        IntStream.rangeClosed(1, 300).forEach(i -> model.add(id(i)));
+        TreeSet<StreamId> pending = new TreeSet<>();
+        for (byte[] name : NAMES) {
+            change(stream -> stream.createGroup(name, id(280 + name.length), 0));
+            for (int i = 0; i < 25; i++) {
+                StreamId id = id(1 + random.nextInt(280));
+                change(stream -> requireNonNull(stream.group(name)).assign(new PendingEntry(id, name, 0, 1)));
+                pending.add(id);
+            }
+        }
+        for (int step = 0; step < 40; step++) {
+            StreamId deleted = id(random.nextInt(300));
+            change(stream -> stream.delete(deleted));
+            model.remove(deleted);
+            int maxCount = random.nextInt(20);
+            StreamId end = id(random.nextInt(400));
+            List<StreamId> expected = model.headSet(end).stream()
+                    .filter(id -> id.millis() <= 280 && !pending.contains(id))
+                    .limit(maxCount)
+                    .toList();
+            long removed = run(stream -> stream.removeOldestUnreferenced(maxCount, stream.countBefore(end)));
+            expected.forEach(model::remove);
+            assertThat(removed).isEqualTo(expected.size());
+            List<StreamId> remaining = run(stream -> stream.ids(0, stream.length()));
+            assertThat(remaining).containsExactlyElementsOf(model);
         }
     }
 

@@ -90,6 +90,11 @@ public abstract class BlockingCall {
         return true;
     }
 
+    /** Returns the time after which another attempt is due even if no key changes, in milliseconds. */
+    protected long millisUntilNextAttempt() {
+        return Long.MAX_VALUE;
+    }
+
     private boolean canBlock() {
         return timeoutMillis != 0 && !call.isStaged();
     }
@@ -138,7 +143,11 @@ public abstract class BlockingCall {
             isBlocked = true;
             shouldPollAgain = true;
         }
-        schedule(shouldPollAgain && !hasFailed ? 0 : TICK_MILLIS);
+        schedule(hasFailed ? TICK_MILLIS : millisUntilTick());
+    }
+
+    private long millisUntilTick() {
+        return shouldPollAgain ? 0 : Math.min(TICK_MILLIS, millisUntilNextAttempt());
     }
 
     private void leaveQueues() {
@@ -162,10 +171,10 @@ public abstract class BlockingCall {
     private void tick() {
         if (remainingMillis() <= 0 || call.session().connection().isInputClosed()) {
             complete(emptyReply);
-        } else if (shouldPollAgain) {
+        } else if (millisUntilTick() <= 0) {
             pollNow();
         } else {
-            schedule(TICK_MILLIS);
+            schedule(millisUntilTick());
         }
     }
 

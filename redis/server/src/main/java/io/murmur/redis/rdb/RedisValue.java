@@ -1,10 +1,13 @@
 package io.murmur.redis.rdb;
 
+import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** A Redis value as read from or written to RDB data. Arrays are not copied and must not be modified. */
@@ -41,7 +44,34 @@ public sealed interface RedisValue {
             StreamId lastDelivered,
             long entriesRead,
             List<GroupConsumer> consumers,
-            List<PendingEntry> pending) {}
+            List<PendingEntry> pending) {
+
+        /**
+         * Returns an equivalent group in which the released entries are numbered from 0, and {@link
+         * ConsumerGroup#RELEASED} is listed, as the last consumer, only if it has entries.
+         */
+        public Group normalized() {
+            List<PendingEntry> released = pending.stream()
+                    .filter(PendingEntry::isReleased)
+                    .sorted(Comparator.comparingLong(PendingEntry::deliveredMillis))
+                    .toList();
+            List<GroupConsumer> owners = new ArrayList<>(consumers);
+            owners.removeIf(consumer -> ConsumerGroup.isReleased(consumer.name()));
+            if (released.isEmpty()) {
+                return new Group(name, lastDelivered, entriesRead, owners, pending);
+            }
+            byte[] owner = released.getFirst().consumer();
+            owners.add(new GroupConsumer(owner, released.size(), GroupConsumer.NEVER_ACTIVE));
+            List<PendingEntry> entries = new ArrayList<>(pending);
+            entries.removeIf(PendingEntry::isReleased);
+            for (int rank = 0; rank < released.size(); rank++) {
+                PendingEntry entry = released.get(rank);
+                entries.add(new PendingEntry(entry.id(), owner, rank, entry.deliveryCount()));
+            }
+            entries.sort(Comparator.comparing(PendingEntry::id));
+            return new Group(name, lastDelivered, entriesRead, owners, entries);
+        }
+    }
 
     /** A hash. */
     record Fields(List<Field> fields) implements RedisValue {}

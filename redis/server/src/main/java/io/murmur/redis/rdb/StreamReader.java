@@ -2,12 +2,14 @@ package io.murmur.redis.rdb;
 
 import static io.murmur.redis.rdb.DumpException.check;
 
+import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,7 +30,7 @@ final class StreamReader {
     private static final int SHARED_NAMES = 2;
 
     /** The consumer that receives the pending entries that Redis' {@code XNACK} has left without an owner. */
-    private static final byte[] NO_OWNER = {};
+    private static final byte[] NO_OWNER = ConsumerGroup.RELEASED.getBytes(StandardCharsets.US_ASCII);
 
     private final RdbReader in;
     private final int type;
@@ -137,13 +139,16 @@ final class StreamReader {
             pending.addAll(readOwned(consumer, unassigned));
         }
         if (type >= RdbType.STREAM_5) {
-            pending.addAll(readOwned(NO_OWNER, unassigned));
+            long rank = 0;
+            for (PendingEntry released : readOwned(NO_OWNER, unassigned)) {
+                pending.add(new PendingEntry(released.id(), NO_OWNER, rank++, released.deliveryCount()));
+            }
         }
         check(unassigned.isEmpty());
         // Murmur stores the group's name with each consumer and pending entry.
         in.countBytes((long) name.length * (consumers.size() + pending.size()));
         pending.sort(Comparator.comparing(PendingEntry::id));
-        return new RedisValue.Group(name, lastDelivered, entriesRead, consumers, pending);
+        return new RedisValue.Group(name, lastDelivered, entriesRead, consumers, pending).normalized();
     }
 
     /** Reads the IDs that a consumer owns, and takes their entries from {@code unassigned}. */

@@ -57,6 +57,7 @@ final class RdbStreamConverter {
                         group.entriesRead(),
                         group.consumers(),
                         group.pending(StreamId.MIN, StreamId.MAX, Long.MAX_VALUE, null)))
+                .map(RedisValue.Group::normalized)
                 .toList();
         return new RedisValue.Stream(stream.after(StreamId.MIN, Long.MAX_VALUE), stream.history(), groups);
     }

@@ -146,6 +146,32 @@ class BlockingCallTest {
     }
 
     @Test
+    void claimingReadWakesWhenAnEntryBecomesIdleWithoutAWrite() {
+        CommandLine redis = new CommandLine();
+        redis.execute("XGROUP CREATE s g 0 MKSTREAM");
+        redis.execute("XADD s 1 f job");
+        redis.execute("XREADGROUP GROUP g dead STREAMS s >");
+        CompletableFuture<String> read = redis.block("XREADGROUP GROUP g c BLOCK 0 CLAIM 60000 STREAMS s >");
+        redis.keyspace.advanceClock(60_000);
+
+        assertThat(read).succeedsWithin(PATIENCE).asString().contains("job");
+    }
+
+    @Test
+    void claimingReadGetsReleasedEntryAlthoughAnOrdinaryReadWaitsLonger() {
+        CommandLine redis = new CommandLine();
+        redis.execute("XGROUP CREATE s g 0 MKSTREAM");
+        redis.execute("XADD s 1 f job");
+        redis.execute("XREADGROUP GROUP g a STREAMS s >");
+        redis.waiters.add(new BinaryString(new byte[] {'g'}), List.of(Key.of("test", "s")), () -> {}, 1);
+        CompletableFuture<String> read = redis.block("XREADGROUP GROUP g c BLOCK 0 CLAIM 60000 STREAMS s >");
+        new CommandLine(redis.keyspace).execute("XNACK s g FAIL IDS 1 1");
+        redis.waiters.wake(Key.of("test", "s"));
+
+        assertThat(read).succeedsWithin(PATIENCE).asString().contains("job");
+    }
+
+    @Test
     void consumerDoesNotQueueIfStreamHasEntriesForAllWaiters() {
         CommandLine redis = new CommandLine();
         redis.execute("XGROUP CREATE s g 0 MKSTREAM");

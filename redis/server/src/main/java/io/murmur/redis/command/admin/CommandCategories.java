@@ -50,7 +50,8 @@ final class CommandCategories {
             Set.of("flushall", "flushdb", "info", "keys", "restore", "restore-asking", "sort", "sort_ro");
 
     /** Commands in the connection category that belong to another command family. */
-    private static final Set<String> CONNECTION_COMMANDS = Set.of("asking", "command", "readonly", "readwrite", "wait");
+    private static final Set<String> CONNECTION_COMMANDS =
+            Set.of("asking", "command", "readonly", "readwrite", "wait", "waitaof");
 
     private static final Set<String> SORTING = Set.of("sort", "sort_ro");
 

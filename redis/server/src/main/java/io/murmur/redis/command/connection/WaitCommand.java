@@ -6,6 +6,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Acknowledgements received before a write's reply are already counted. If these are too few, or an atomic command
  * does not report them, the replicas are polled. A replica with the written version or a newer one counts, because
  * visible data is durable.
+ *
+ * <p>Also implements WAITAOF, which reports the excluded replica as the local one. It needs no further waiting, because
+ * it accepts only caches whose replicas fsync a write before they acknowledge it.
  */
 public final class WaitCommand implements CommandGroup {
 
@@ -42,38 +48,77 @@ public final class WaitCommand implements CommandGroup {
     }
 
     private final ReplicaCounter replicaCounter;
+    private final Predicate<String> isFsynced;
 
-    public WaitCommand(ReplicaCounter replicaCounter) {
+    /**
+     * Creates the commands.
+     *
+     * @param isFsynced tests whether the cache with a name fsyncs each write
+     */
+    public WaitCommand(ReplicaCounter replicaCounter, Predicate<String> isFsynced) {
         this.replicaCounter = replicaCounter;
+        this.isFsynced = isFsynced;
     }
 
     @Override
     public List<Command> commands() {
         return List.of(
                 Command.keyless("wait", 3, "3.0.0", "Waits until replicas store this connection's writes.", this::run)
+                        .notInScripts(),
+                Command.keyless(
+                                "waitaof",
+                                4,
+                                "7.2.0",
+                                "Waits until replicas have fsynced this connection's writes.",
+                                this::waitForFsync)
                         .notInScripts());
     }
 
     private void run(CommandCall call) {
         long requiredReplicas = call.request().integer(1);
-        long timeout = timeout(call);
-        new PendingWait(call, requiredReplicas, timeout).start();
+        new PendingWait(call, requiredReplicas, timeout(call, 2), WaitCommand::otherReplicas).start();
     }
 
-    private static long timeout(CommandCall call) {
+    private void waitForFsync(CommandCall call) {
+        long local = call.request().integer(1);
+        check(local == 0 || local == 1, "ERR value is out of range, value must between 0 and 1");
+        String error = "ERR value is out of range, must be positive";
+        long others = CommandRequest.integer(call.request().argument(2), error);
+        check(others >= 0, error);
+        long timeout = timeout(call, 3);
+        checkFsynced(call.cache().name());
+        call.session().writes().latest().forEach(write -> checkFsynced(write.key().cache()));
+        long requiredReplicas = local == 0 && others == 0 ? -1 : others;
+        IntFunction<Reply> toReply = count -> Reply.array(Reply.number(Math.min(1, count)), otherReplicas(count));
+        new PendingWait(call, requiredReplicas, timeout, toReply).start();
+    }
+
+    private void checkFsynced(String cache) {
+        if (!isFsynced.test(cache)) {
+            throw new CommandException("ERR WAITAOF cannot be used with cache '" + cache
+                    + "', which does not fsync each write; set its durability to fsync, or use WAIT");
+        }
+    }
+
+    private static Reply otherReplicas(int count) {
+        return Reply.number(Math.max(0, count - 1));
+    }
+
+    private static long timeout(CommandCall call, int index) {
         long timeout =
-                CommandRequest.integer(call.request().argument(2), "ERR timeout is not an integer or out of range");
+                CommandRequest.integer(call.request().argument(index), "ERR timeout is not an integer or out of range");
         check(timeout >= 0, "ERR timeout is negative");
         return timeout;
     }
 
-    /** A WAIT command in progress. Confined to the connection's event loop. */
+    /** A command in progress. Confined to the connection's event loop. */
     private final class PendingWait {
 
         private final CommandCall call;
         private final SessionWrites writes;
         private final long requiredReplicas;
         private final long timeoutMillis;
+        private final IntFunction<Reply> toReply;
         private final List<SessionWrites.Write> recentWrites;
         private final int minAcksOfOlderWrites;
         /** The number of confirmed replicas for each recent write. */
@@ -87,12 +132,14 @@ public final class WaitCommand implements CommandGroup {
          * Captures the connection's recent writes.
          *
          * @param timeoutMillis the timeout, or 0 to wait indefinitely
+         * @param toReply formats the number of replicas that store all writes
          */
-        PendingWait(CommandCall call, long requiredReplicas, long timeoutMillis) {
+        PendingWait(CommandCall call, long requiredReplicas, long timeoutMillis, IntFunction<Reply> toReply) {
             this.call = call;
             this.writes = call.session().writes();
             this.requiredReplicas = requiredReplicas;
             this.timeoutMillis = timeoutMillis;
+            this.toReply = toReply;
             this.recentWrites = writes.latest();
             this.minAcksOfOlderWrites = writes.minEvictedAcks();
             this.confirmedReplicas = recentWrites.stream()
@@ -103,7 +150,7 @@ public final class WaitCommand implements CommandGroup {
         void start() {
             if (recentWrites.isEmpty()) {
                 // Without writes there is nothing to wait for, as in Redis, and no replica to query.
-                call.reply(Reply.ZERO);
+                call.reply(toReply.apply(1));
                 return;
             }
             if (timeoutMillis > 0) {
@@ -191,7 +238,7 @@ public final class WaitCommand implements CommandGroup {
             }
             int min = Math.min(
                     minAcksOfOlderWrites, Arrays.stream(confirmedReplicas).min().orElse(0));
-            complete(Reply.number(Math.max(0, min - 1)));
+            complete(toReply.apply(min));
         }
     }
 }

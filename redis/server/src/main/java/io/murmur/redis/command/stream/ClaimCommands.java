@@ -151,7 +151,7 @@ final class ClaimCommands {
         }
 
         private boolean isIdle(PendingEntry entry) {
-            return entry.idleMillis(nowMillis) >= minIdleMillis;
+            return entry.isIdle(minIdleMillis, nowMillis);
         }
 
         /** Claims the eligible entries among {@code ids}, and returns them. */
@@ -164,7 +164,8 @@ final class ClaimCommands {
                 if (!stream.contains(id)) {
                     group.acknowledge(id);
                 } else if (previous == null ? isForced : isIdle(previous)) {
-                    long deliveries = (previous == null ? 1 : previous.deliveryCount()) + (isIdOnly ? 0 : 1);
+                    PendingEntry known = previous == null ? new PendingEntry(id, consumer, nowMillis, 1) : previous;
+                    long deliveries = isIdOnly ? known.deliveryCount() : known.nextDeliveryCount();
                     group.assign(new PendingEntry(
                             id, consumer, deliveredMillis, deliveryCount < 0 ? deliveries : deliveryCount));
                     claimed.add(id);

@@ -13,7 +13,7 @@ import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.function.Function;
 
-/** Implements the commands that add, remove and list the entries of one stream. */
+/** Implements the commands that add, trim and list the entries of one stream. */
 final class EntryCommands {
 
     private static final String ADD_ARITY = "ERR wrong number of arguments for 'xadd' command";
@@ -73,17 +73,6 @@ final class EntryCommands {
     void trim(CommandCall call) {
         TrimOptions options = new TrimOptions(call.request(), false);
         streams.update(call, 1, stream -> Reply.number(options.trim(stream)));
-    }
-
-    void delete(CommandCall call) {
-        List<StreamId> ids =
-                StreamArguments.ids(call.request(), 2, call.request().size());
-        streams.update(call, 1, stream -> {
-            long before = stream.length();
-            stream.prefetch(ids, false);
-            ids.forEach(stream::delete);
-            return Reply.number(before - stream.length());
-        });
     }
 
     void length(CommandCall call) {

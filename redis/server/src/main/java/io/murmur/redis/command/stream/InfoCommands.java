@@ -105,17 +105,22 @@ final class InfoCommands {
                 group.pending(StreamId.MIN, StreamId.MAX, limit, null),
                 entry -> array(
                         id(entry.id()),
-                        new Reply.Bulk(entry.consumer()),
-                        Reply.number(entry.deliveredMillis()),
+                        StreamReplies.consumer(entry),
+                        Reply.number(StreamReplies.deliveredMillis(entry)),
                         Reply.number(entry.deliveryCount())));
-        return new Reply.Pairs(List.of(
+        List<Map.Entry<Reply, Reply>> fields = new ArrayList<>(List.of(
                 pair("name", new Reply.Bulk(group.name())),
                 pair("last-delivered-id", id(group.lastDelivered())),
                 pair("entries-read", countOrNil(group.entriesRead())),
                 pair("lag", countOrNil(group.lag())),
-                pair("pel-count", Reply.number(group.pendingCount())),
-                pair("pending", pending),
-                pair("consumers", Reply.arrayOf(group.consumers(), consumer -> details(group, consumer, limit)))));
+                pair("pel-count", Reply.number(group.pendingCount()))));
+        // Omitted if possible, because clients that predate XNACK may reject an unknown field.
+        if (group.releasedCount() > 0) {
+            fields.add(pair("nacked-count", Reply.number(group.releasedCount())));
+        }
+        fields.add(pair("pending", pending));
+        fields.add(pair("consumers", Reply.arrayOf(group.consumers(), consumer -> details(group, consumer, limit))));
+        return new Reply.Pairs(fields);
     }
 
     private static Reply details(ConsumerGroup group, GroupConsumer consumer, long limit) {

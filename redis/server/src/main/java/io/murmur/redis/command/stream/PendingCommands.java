@@ -14,8 +14,9 @@ import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 
-/** Implements XACK and XPENDING. */
+/** Implements XACK, XNACK and XPENDING. */
 final class PendingCommands {
 
     private final StreamAccessor streams;
@@ -35,6 +36,76 @@ final class PendingCommands {
             group.prefetch(ids, null);
             return Reply.number(ids.stream().filter(group::acknowledge).count());
         });
+    }
+
+    void release(CommandCall call) {
+        Release release = Release.of(call.request());
+        streams.update(call, 1, stream -> {
+            ConsumerGroup group = StreamAccessor.group(stream, call.request());
+            group.prefetchForRelease(release.ids());
+            if (release.isForced()) {
+                stream.prefetch(release.ids(), false);
+            }
+            long count = 0;
+            for (StreamId id : release.ids()) {
+                PendingEntry entry = group.pending(id);
+                if (entry != null || (release.isForced() && stream.contains(id))) {
+                    group.release(id, release.deliveryCount().applyAsLong(entry == null ? 0 : entry.deliveryCount()));
+                    count++;
+                }
+            }
+            return Reply.number(count);
+        });
+    }
+
+    /**
+     * The arguments of XNACK.
+     *
+     * @param deliveryCount maps an entry's delivery count to the new one
+     * @param isForced whether entries that are not pending are also released
+     */
+    private record Release(List<StreamId> ids, LongUnaryOperator deliveryCount, boolean isForced) {
+
+        static Release of(CommandRequest request) {
+            LongUnaryOperator deliveryCount = mode(request);
+            boolean isForced = false;
+            int firstIdIndex = 0;
+            int count = 0;
+            for (int index = 4; index < request.size(); index++) {
+                boolean hasValue = index + 1 < request.size();
+                if (hasValue && request.is(index, "IDS")) {
+                    String error = "ERR numids must be a positive integer";
+                    long number = CommandRequest.integer(request.argument(index + 1), error);
+                    check(number > 0, error);
+                    firstIdIndex = index + 2;
+                    check(number <= request.size() - firstIdIndex, "ERR number of IDs doesn't match numids");
+                    count = (int) number;
+                    index += count + 1;
+                } else if (hasValue && request.is(index, "RETRYCOUNT")) {
+                    long retries = request.integer(++index);
+                    check(retries >= 0, "ERR Invalid RETRYCOUNT value, must be >= 0");
+                    deliveryCount = previous -> retries;
+                } else if (request.is(index, "FORCE")) {
+                    isForced = true;
+                } else {
+                    throw new CommandException("ERR Unrecognized XNACK option '" + request.truncated(index) + "'");
+                }
+            }
+            check(count > 0, "ERR syntax error, expected IDS keyword");
+            return new Release(
+                    StreamArguments.ids(request, firstIdIndex, firstIdIndex + count), deliveryCount, isForced);
+        }
+
+        private static LongUnaryOperator mode(CommandRequest request) {
+            if (request.is(3, "SILENT")) {
+                return previous -> Math.max(0, previous - 1);
+            }
+            if (request.is(3, "FAIL")) {
+                return previous -> previous;
+            }
+            check(request.is(3, "FATAL"), "ERR mode must be SILENT, FAIL, or FATAL");
+            return previous -> Long.MAX_VALUE;
+        }
     }
 
     void report(CommandCall call) {
@@ -81,11 +152,11 @@ final class PendingCommands {
             List<Reply> rows = new ArrayList<>();
             while (rows.size() < limit && pending.hasNext()) {
                 PendingEntry entry = pending.next();
-                if (entry.idleMillis(now) >= minIdleMillis) {
+                if (entry.isIdle(minIdleMillis, now)) {
                     rows.add(array(
                             StreamReplies.id(entry.id()),
-                            new Reply.Bulk(entry.consumer()),
-                            Reply.number(entry.idleMillis(now)),
+                            StreamReplies.consumer(entry),
+                            Reply.number(entry.isReleased() ? -1 : entry.idleMillis(now)),
                             Reply.number(entry.deliveryCount())));
                 }
             }

@@ -11,22 +11,36 @@ import java.util.List;
  *
  * @param limit the maximum number of entries from each stream
  * @param timeoutMillis 0 not to block, or {@link Long#MAX_VALUE} for no timeout
+ * @param minIdleMillis the argument of {@code CLAIM}, or -1 without that option
  * @param groupIndex the index of the group's name, which the consumer's name follows; 0 for XREAD
  * @param firstKeyIndex the index of the first key; the keys are followed by one position for each
  */
 record ReadArguments(
-        CommandRequest request, long limit, long timeoutMillis, boolean needsAck, int groupIndex, int firstKeyIndex) {
+        CommandRequest request,
+        long limit,
+        long timeoutMillis,
+        boolean needsAck,
+        long minIdleMillis,
+        int groupIndex,
+        int firstKeyIndex) {
 
     static ReadArguments of(CommandRequest request, boolean hasGroup) {
         long limit = 0;
         long timeoutMillis = 0;
         boolean needsAck = true;
+        long minIdleMillis = -1;
         int groupIndex = 0;
         for (int index = 1; index < request.size(); index++) {
             int remaining = request.size() - index - 1;
             if (remaining > 0 && request.is(index, "STREAMS")) {
                 ReadArguments arguments = new ReadArguments(
-                        request, limit <= 0 ? Long.MAX_VALUE : limit, timeoutMillis, needsAck, groupIndex, index + 1);
+                        request,
+                        limit <= 0 ? Long.MAX_VALUE : limit,
+                        timeoutMillis,
+                        needsAck,
+                        minIdleMillis,
+                        groupIndex,
+                        index + 1);
                 arguments.checkStreams(hasGroup);
                 return arguments;
             } else if (remaining > 0 && request.is(index, "COUNT")) {
@@ -36,6 +50,11 @@ record ReadArguments(
                         request.argument(++index), "ERR timeout is not an integer or out of range");
                 check(millis >= 0, "ERR timeout is negative");
                 timeoutMillis = millis == 0 ? Long.MAX_VALUE : millis;
+            } else if (remaining > 0 && request.is(index, "CLAIM")) {
+                check(hasGroup, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+                minIdleMillis = CommandRequest.integer(
+                        request.argument(++index), "ERR min-idle-time is not an integer or out of range");
+                check(minIdleMillis >= 0, "ERR min-idle-time must be a positive integer");
             } else if (remaining > 1 && request.is(index, "GROUP")) {
                 check(hasGroup, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
                 groupIndex = index + 1;
@@ -74,6 +93,10 @@ record ReadArguments(
                 default -> StreamArguments.id(position);
             }
         }
+    }
+
+    boolean claimsIdleEntries() {
+        return minIdleMillis >= 0;
     }
 
     int streamCount() {

@@ -1,12 +1,15 @@
 package io.murmur.redis.command.stream;
 
+import com.google.common.math.LongMath;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Cell;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
@@ -16,9 +19,11 @@ import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +40,13 @@ final class ReadCommands {
     private final Keyspace keyspace;
     private final StreamAccessor streams;
     private final KeyWaiters waiters;
+    private final IntSupplier clusterVersion;
 
-    ReadCommands(Keyspace keyspace, StreamAccessor streams, KeyWaiters waiters) {
+    ReadCommands(Keyspace keyspace, StreamAccessor streams, KeyWaiters waiters, IntSupplier clusterVersion) {
         this.keyspace = keyspace;
         this.streams = streams;
         this.waiters = waiters;
+        this.clusterVersion = clusterVersion;
     }
 
     void read(CommandCall call) {
@@ -47,7 +54,11 @@ final class ReadCommands {
     }
 
     void readGroup(CommandCall call) {
-        new GroupRead(call, ReadArguments.of(call.request(), true)).start();
+        ReadArguments arguments = ReadArguments.of(call.request(), true);
+        if (arguments.claimsIdleEntries() && clusterVersion.getAsInt() < ClusterVersion.V5) {
+            throw new CommandException("ERR " + ClusterVersion.notFinalized("the CLAIM option", ClusterVersion.V5));
+        }
+        new GroupRead(call, arguments).start();
     }
 
     /** An XREAD in progress. It takes nothing from other readers, so it has a wait queue of its own. */
@@ -145,22 +156,38 @@ final class ReadCommands {
                 .anyMatch(index -> !arguments.position(index).equals(">"));
     }
 
+    /** Returns a value that is equal for the blocked consumers that wait for the same entries. */
+    private static Object queueOf(ReadArguments arguments) {
+        BinaryString group = new BinaryString(arguments.group());
+        return arguments.claimsIdleEntries() ? List.of(group, arguments.minIdleMillis()) : group;
+    }
+
     /** An XREADGROUP in progress. Each attempt starts with a plain read, so that polling an idle stream writes nothing. */
     private final class GroupRead extends BlockingCall {
         private final ReadArguments arguments;
         private final byte[] consumer;
+        private final CommandCall call;
+
+        /** The time at which {@code CLAIM} can take another pending entry, according to the last attempt. */
+        private volatile long nextClaimMillis = Long.MAX_VALUE;
 
         GroupRead(CommandCall call, ReadArguments arguments) {
             super(
                     call,
                     waiters,
-                    new BinaryString(arguments.group()),
+                    queueOf(arguments),
                     arguments.keys(),
                     1,
                     readsHistory(arguments) ? 0 : arguments.timeoutMillis(),
                     Reply.NIL_ARRAY);
             this.arguments = arguments;
             this.consumer = StreamArguments.name(call.request(), arguments.groupIndex() + 1);
+            this.call = call;
+        }
+
+        @Override
+        protected long millisUntilNextAttempt() {
+            return nextClaimMillis - streams.nowMillis(call);
         }
 
         @Override
@@ -181,11 +208,21 @@ final class ReadCommands {
         private Optional<Reply> replyIfIdle(CommandCall attempt, List<Cell.@Nullable Live> cells, long now) {
             ReadResults results = new ReadResults();
             boolean isIdle = true;
+            long nextClaim = Long.MAX_VALUE;
             for (int index = 0; index < cells.size(); index++) {
                 EntryStream copy = streams.decode(attempt, arguments.key(index), cells.get(index));
                 ConsumerGroup group = group(copy, index);
                 if (isForNewEntries(index)) {
-                    long batches = Math.ceilDiv(group.undeliveredCount(), arguments.limit());
+                    long available = group.undeliveredCount();
+                    if (arguments.claimsIdleEntries()) {
+                        long claimable = group.idleCount(arguments.minIdleMillis(), now);
+                        long nextDelivered = group.deliveredMillisAt(claimable);
+                        nextClaim =
+                                Math.min(nextClaim, LongMath.saturatedAdd(nextDelivered, arguments.minIdleMillis()));
+                        available += claimable;
+                        isIdle &= group.isIndexedByTime();
+                    }
+                    long batches = Math.ceilDiv(available, arguments.limit());
                     isIdle &= batches == 0 || !mayTake(index, batches);
                 } else {
                     isIdle &= group.pendingCount(consumer) == 0;
@@ -196,6 +233,7 @@ final class ReadCommands {
                     isIdle &= !copy.isChanged();
                 }
             }
+            nextClaimMillis = nextClaim;
             return isIdle ? Optional.of(results.reply()) : Optional.empty();
         }
 
@@ -219,14 +257,78 @@ final class ReadCommands {
 
         private Reply deliverNew(CommandCall attempt, EntryStream stream, int index, long now) {
             ConsumerGroup group = group(stream, index);
+            if (arguments.claimsIdleEntries()) {
+                return claimAndDeliverNew(attempt, arguments.key(index), stream, group, now);
+            }
             long first = stream.countUpTo(group.lastDelivered());
-            long count = deliverable(
-                    stream,
-                    Math.min(arguments.limit(), stream.length() - first),
-                    entries -> stream.ids(first, first + entries));
+            long count = deliverableFrom(stream, first, arguments.limit());
             Reply reply = newEntries(attempt, arguments.key(index), stream, first, count);
             group.deliver(consumer, count, arguments.needsAck(), now);
             return reply;
+        }
+
+        private static long deliverableFrom(EntryStream stream, long first, long limit) {
+            return deliverable(
+                    stream, Math.min(limit, stream.length() - first), entries -> stream.ids(first, first + entries));
+        }
+
+        private Reply claimAndDeliverNew(
+                CommandCall attempt, byte[] key, EntryStream stream, ConsumerGroup group, long now) {
+            group.indexByTime();
+            List<StreamId> idle = idleIds(stream, group, now);
+            List<StreamId> claimed = idle.stream().filter(stream::contains).toList();
+            long first = stream.countUpTo(group.lastDelivered());
+            long count =
+                    deliverableFrom(stream, first, Math.min(arguments.limit(), MAX_DELIVERED_ENTRIES) - claimed.size());
+            Reply reply = claimed.size() + count == 0
+                    ? Reply.NIL
+                    : streams.reply(attempt, key, stream, claimedAndNew(group.name(), claimed, first, count, now));
+            group.claim(consumer, idle, now);
+            group.deliver(consumer, count, arguments.needsAck(), now);
+            return reply;
+        }
+
+        /** Returns the IDs that have been idle longest. Those of deleted entries do not count towards the limit. */
+        private List<StreamId> idleIds(EntryStream stream, ConsumerGroup group, long now) {
+            long idleCount = group.idleCount(arguments.minIdleMillis(), now);
+            for (long wanted = Math.min(arguments.limit(), idleCount); ; wanted = Math.min(2 * wanted, idleCount)) {
+                LongFunction<List<StreamId>> readIds = entries -> {
+                    List<StreamId> ids = group.longestIdle(entries);
+                    stream.prefetch(ids, false);
+                    return ids;
+                };
+                List<StreamId> ids = readIds.apply(deliverable(stream, wanted, readIds));
+                long existing = 0;
+                for (int index = 0; index < ids.size(); index++) {
+                    if (stream.contains(ids.get(index)) && ++existing == arguments.limit()) {
+                        return ids.subList(0, index + 1);
+                    }
+                }
+                if (ids.size() < wanted || wanted == idleCount) {
+                    return ids;
+                }
+            }
+        }
+
+        /** Selects some pending entries, followed by {@code count} new entries from an index. */
+        private static Selection<EntryStream> claimedAndNew(
+                byte[] groupName, List<StreamId> claimed, long first, long count, long now) {
+            int size = claimed.size();
+            return new Selection<>(Math.toIntExact(size + count), (stream, from, to) -> {
+                ConsumerGroup group = Objects.requireNonNull(stream.group(groupName));
+                List<StreamId> ids = claimed.subList(Math.min(from, size), Math.min(to, size));
+                stream.prefetch(ids, true);
+                List<Reply> entries = new ArrayList<>();
+                for (PendingEntry pending : group.pending(ids)) {
+                    entries.add(StreamReplies.claimed(
+                            Objects.requireNonNull(stream.get(pending.id())),
+                            Math.max(0, now - StreamReplies.deliveredMillis(pending)),
+                            pending.deliveryCount()));
+                }
+                stream.range(first + Math.max(0, from - size), first + Math.max(0, to - size))
+                        .forEach(entry -> entries.add(StreamReplies.claimed(entry, 0, 0)));
+                return new Reply.Array(entries);
+            });
         }
 
         private Reply redeliver(CommandCall attempt, EntryStream stream, int index, long now) {

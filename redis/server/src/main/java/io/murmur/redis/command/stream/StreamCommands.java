@@ -7,11 +7,13 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.KeyPositions;
 import java.util.List;
+import java.util.function.IntSupplier;
 
-/** Defines the stream commands of Redis 7 and Valkey 9. */
+/** Defines the stream commands of Redis 8 and Valkey 9. */
 public final class StreamCommands implements CommandGroup {
 
     private final EntryCommands entries;
+    private final DeleteCommands deletions;
     private final ReadCommands reads;
     private final GroupCommands groups;
     private final PendingCommands pending;
@@ -22,11 +24,13 @@ public final class StreamCommands implements CommandGroup {
      * Creates the commands.
      *
      * @param maxBytes the maximum size of an entry
+     * @param clusterVersion supplies the ring's current version
      */
-    public StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes) {
+    public StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes, IntSupplier clusterVersion) {
         StreamAccessor streams = new StreamAccessor(keyspace);
         this.entries = new EntryCommands(streams, maxBytes);
-        this.reads = new ReadCommands(keyspace, streams, waiters);
+        this.deletions = new DeleteCommands(streams);
+        this.reads = new ReadCommands(keyspace, streams, waiters, clusterVersion);
         this.groups = new GroupCommands(streams);
         this.pending = new PendingCommands(streams);
         this.claims = new ClaimCommands(streams);
@@ -40,7 +44,23 @@ public final class StreamCommands implements CommandGroup {
                 Command.writing("xadd", -5, key, "5.0.0", "Appends an entry to a stream.", entries::add)
                         .with(Flag.DENYOOM, Flag.FAST),
                 Command.writing("xtrim", -4, key, "5.0.0", "Removes the oldest entries.", entries::trim),
-                Command.writing("xdel", -3, key, "5.0.0", "Deletes entries by ID.", entries::delete)
+                Command.writing("xdel", -3, key, "5.0.0", "Deletes entries by ID.", deletions::delete)
+                        .with(Flag.FAST),
+                Command.writing(
+                                "xdelex",
+                                -5,
+                                key,
+                                "8.2.0",
+                                "Deletes entries by ID, with a policy for those that groups still need.",
+                                deletions::deleteWithPolicy)
+                        .with(Flag.FAST),
+                Command.writing(
+                                "xackdel",
+                                -6,
+                                key,
+                                "8.2.0",
+                                "Acknowledges pending entries and deletes them.",
+                                deletions::acknowledgeAndDelete)
                         .with(Flag.FAST),
                 Command.writing("xsetid", -3, key, "5.0.0", "Sets a stream's last ID.", entries::setId)
                         .with(Flag.DENYOOM, Flag.FAST),
@@ -77,6 +97,8 @@ public final class StreamCommands implements CommandGroup {
                                 reads::readGroup)
                         .with(Flag.BLOCKING, Flag.MOVABLEKEYS),
                 Command.writing("xack", -4, key, "5.0.0", "Acknowledges pending entries.", pending::acknowledge)
+                        .with(Flag.FAST),
+                Command.writing("xnack", -7, key, "8.8.0", "Releases pending entries for redelivery.", pending::release)
                         .with(Flag.FAST),
                 Command.reading("xpending", -3, key, "5.0.0", "Reports a group's pending entries.", pending::report),
                 Command.readWrite("xclaim", -6, key, "5.0.0", "Transfers pending entries by ID.", claims::claim)

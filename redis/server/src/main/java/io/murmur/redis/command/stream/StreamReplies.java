@@ -1,6 +1,7 @@
 package io.murmur.redis.command.stream;
 
 import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.redis.keyspace.Selection;
@@ -21,6 +22,25 @@ final class StreamReplies {
         return Reply.array(
                 id(entry.id()),
                 entry.fields().isEmpty() ? Reply.NIL_ARRAY : Reply.arrayOf(entry.fields(), Reply.Bulk::new));
+    }
+
+    /** Formats the consumer of a pending entry, which is empty if the entry is released. */
+    static Reply consumer(PendingEntry entry) {
+        return entry.isReleased() ? Reply.bulk("") : new Reply.Bulk(entry.consumer());
+    }
+
+    /** Returns the delivery time of a pending entry as Redis reports it, which is 0 if the entry is released. */
+    static long deliveredMillis(PendingEntry entry) {
+        return entry.isReleased() ? 0 : entry.deliveredMillis();
+    }
+
+    /** Formats an entry for {@code XREADGROUP ... CLAIM}, with its state before this delivery. */
+    static Reply claimed(StreamEntry entry, long idleMillis, long deliveryCount) {
+        return Reply.array(
+                id(entry.id()),
+                Reply.arrayOf(entry.fields(), Reply.Bulk::new),
+                Reply.number(idleMillis),
+                Reply.number(deliveryCount));
     }
 
     /** Selects {@code count} entries, starting at an index. */

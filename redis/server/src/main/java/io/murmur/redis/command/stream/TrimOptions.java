@@ -20,6 +20,8 @@ final class TrimOptions {
     /** Counts the entries that exact trimming removes; null if the command does not trim. */
     private @Nullable ToLongFunction<EntryStream> excess;
 
+    private boolean isByLength;
+    private @Nullable ReferencePolicy policy;
     private boolean isApproximate;
     private long limit = DEFAULT_LIMIT;
     private boolean hasLimit;
@@ -39,6 +41,11 @@ final class TrimOptions {
                 hasLimit = true;
             } else if (isAdd && request.is(index, "NOMKSTREAM")) {
                 mayCreate = false;
+            } else if (policy == null && ReferencePolicy.at(request, index) != null) {
+                policy = ReferencePolicy.at(request, index);
+            } else if (isAdd && (request.is(index, "IDMP") || request.is(index, "IDMPAUTO"))) {
+                throw new CommandException("ERR idempotent producers are not supported; remove the option "
+                        + request.truncated(index) + ", or use explicit IDs to detect repeated entries");
             } else {
                 check(isAdd, CommandException.SYNTAX);
                 break;
@@ -47,16 +54,17 @@ final class TrimOptions {
         check(
                 excess != null || !hasLimit,
                 "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
+        check(isAdd || excess != null, "ERR syntax error, XTRIM must be called with a trimming strategy");
         check(isApproximate || !hasLimit, "ERR syntax error, LIMIT cannot be used without the special ~ option");
     }
 
     private void parseThreshold(CommandRequest request) {
         check(excess == null, "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
-        boolean isLength = request.is(index++, "MAXLEN");
+        isByLength = request.is(index++, "MAXLEN");
         if (index + 1 < request.size() && (request.is(index, "~") || request.is(index, "="))) {
             isApproximate = request.is(index++, "~");
         }
-        if (isLength) {
+        if (isByLength) {
             long maxLength = request.integer(index);
             check(maxLength >= 0, "ERR The MAXLEN argument must be >= 0.");
             excess = stream -> Math.max(0, stream.length() - maxLength);
@@ -78,6 +86,15 @@ final class TrimOptions {
     /** Trims a stream, and returns the number of removed entries. */
     long trim(EntryStream stream) {
         long exact = excess == null ? 0 : excess.applyAsLong(stream);
+        // As in Redis, only the default policy is restricted to whole blocks.
+        long limited = isApproximate ? Math.min(exact, limit) : exact;
+        if (policy == ReferencePolicy.ACKED) {
+            return stream.removeOldestUnreferenced(limited, isByLength ? stream.length() : exact);
+        }
+        if (policy == ReferencePolicy.DELREF) {
+            stream.removeOldestWithReferences(limited);
+            return limited;
+        }
         long count = isApproximate ? approximate(stream, exact) : exact;
         stream.removeOldest(count);
         return count;

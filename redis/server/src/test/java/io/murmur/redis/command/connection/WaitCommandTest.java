@@ -9,6 +9,7 @@ import io.murmur.model.Version;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.StubConnection;
@@ -52,15 +53,18 @@ class WaitCommandTest {
 
     private CompletableFuture<Reply> start(String line) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        WaitCommand command = new WaitCommand((key, version) -> {
-            queriedKeys.add(key);
-            return replicaCount;
-        });
+        WaitCommand commands = new WaitCommand(
+                (key, version) -> {
+                    queriedKeys.add(key);
+                    return replicaCount;
+                },
+                cache -> cache.equals("test"));
         CommandRequest request = new CommandRequest(Arrays.stream(line.split(" "))
                 .map(word -> word.getBytes(StandardCharsets.UTF_8))
                 .toArray(byte[][]::new));
         CommandCall call = new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply::complete);
-        loop.execute(() -> command.commands().get(0).handler().run(call));
+        Command command = commands.commands().get(request.is(0, "WAIT") ? 0 : 1);
+        loop.execute(() -> call.runStep(() -> command.handler().run(call)));
         return reply;
     }
 
@@ -71,6 +75,20 @@ class WaitCommandTest {
         }
         assertThat(execute("WAIT 1 0")).isEqualTo(Reply.ZERO);
         assertThat(execute("WAIT 2 0")).isEqualTo(Reply.number(2));
+    }
+
+    @Test
+    void waitAofCountsOneReplicaAsLocal() throws Exception {
+        assertThat(execute("WAITAOF 1 0 0")).isEqualTo(Reply.array(Reply.ONE, Reply.ZERO));
+        wrote("hinted", 1, 0);
+        assertThat(execute("WAITAOF 0 0 0")).isEqualTo(Reply.array(Reply.ZERO, Reply.ZERO));
+        assertThat(execute("WAITAOF 1 0 0")).isEqualTo(Reply.array(Reply.ONE, Reply.number(2)));
+    }
+
+    @Test
+    void waitAofRejectsWritesThatAreNotFsynced() throws Exception {
+        session.recordWrite(Key.of("interval", "a"), new Version(1, WRITER), 3);
+        assertThat(execute("WAITAOF 1 0 0")).asString().contains("cache 'interval'", "set its durability to fsync");
     }
 
     @Test

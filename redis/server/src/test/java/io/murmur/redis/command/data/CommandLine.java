@@ -8,6 +8,7 @@ import com.google.common.primitives.Bytes;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
@@ -56,6 +57,8 @@ public final class CommandLine {
     /** Decides whether the node has memory for a reply of a size. */
     public LongPredicate hasReplyMemory = bytes -> true;
 
+    public int clusterVersion = ClusterVersion.RELEASED.newest();
+
     private final Commands commands;
     private final ClientSession session;
 
@@ -90,7 +93,7 @@ public final class CommandLine {
                 .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
                 .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keys))
                 .putAll(DataCommands.of(keys, databases, maxBytes, waiters, key -> -1, new Random(3)))
-                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES))
+                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES, () -> clusterVersion))
                 .build());
         DefaultEventLoop loop = new DefaultEventLoop(new DefaultThreadFactory("command-line", true));
         session = new ClientSession(1, loop, cache, new StubConnection() {

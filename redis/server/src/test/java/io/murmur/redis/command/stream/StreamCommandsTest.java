@@ -3,6 +3,7 @@ package io.murmur.redis.command.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.command.data.CommandLine;
 import io.murmur.redis.command.data.Transcript;
 import io.murmur.redis.resp.CommandRequest;
@@ -50,6 +51,80 @@ class StreamCommandsTest {
                 > XPENDING s g
                 [39, "1-0", "40-0", [["a", "37"], ["b", "2"]]]
                 """);
+    }
+
+    @Test
+    void claimTakesReleasedThenIdleThenNewEntries() {
+        fill(7);
+        commands.execute("XREADGROUP GROUP g a COUNT 5 STREAMS s >");
+        commands.keyspace.advanceClock(100);
+        commands.execute("XCLAIM s g a 0 1 JUSTID");
+        commands.execute("XNACK s g SILENT IDS 2 5 4");
+        commands.execute("XDEL s 2");
+        commands.keyspace.advanceClock(100);
+        assertThat(commands.execute("XREADGROUP GROUP g b COUNT 2 CLAIM 200 STREAMS s >"))
+                .matches(".*5-0.*, 0].*4-0.*, 0]]]]");
+        transcript.check("""
+                > XREADGROUP GROUP g b COUNT 2 CLAIM 200 STREAMS s >
+                [["s", [["3-0", ["n", "3"], 200, 1], ["6-0", ["n", "6"], 0, 0]]]]
+                > XREADGROUP GROUP g b COUNT 1 CLAIM 100 STREAMS s >
+                [["s", [["1-0", ["n", "1"], 100, 1]]]]
+                > XPENDING s g - 3 10
+                [["1-0", "b", 0, 2], ["2-0", "a", 200, 1], ["3-0", "b", 0, 2]]
+                """);
+    }
+
+    @Test
+    void claimThatFindsNothingDoesNotWrite() {
+        fill(3);
+        commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >");
+        commands.execute("XDEL s 1 2 3");
+        commands.keyspace.advanceClock(100);
+        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >")).isEqualTo("nil");
+        int[] atomicOperations = {0};
+        commands.keyspace.beforeChange("s", 1, () -> atomicOperations[0]++);
+        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >")).isEqualTo("nil");
+        assertThat(atomicOperations).containsExactly(0);
+    }
+
+    @Test
+    void claimOptionNeedsFinalizedUpgrade() {
+        fill(1);
+        commands.clusterVersion = ClusterVersion.V4;
+        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 0 STREAMS s >")).contains("murmur upgrade finalize");
+    }
+
+    @Test
+    void releasedEntriesHaveNoVisibleConsumer() {
+        fill(2);
+        transcript.check("""
+                > XNACK s g FATAL IDS 2 2 9 FORCE
+                1
+                > XPENDING s g
+                [1, "2-0", "2-0", []]
+                > XINFO CONSUMERS s g
+                []
+                > XGROUP CREATECONSUMER s g murmur:released
+                (error) ERR the name 'murmur:released' is reserved; use another name
+                """);
+        assertThat(commands.execute("XINFO STREAM s FULL")).contains("\"nacked-count\", 1");
+    }
+
+    @Test
+    void dumpAndRestorePreserveReleasedEntriesAndTheirOrder() {
+        fill(3);
+        commands.execute("XREADGROUP GROUP g a STREAMS s >");
+        commands.execute("XNACK s g FAIL IDS 3 1 3 1");
+        commands.execute("RESTORE t 0 " + commands.execute("DUMP s"));
+        assertThat(commands.execute("XINFO STREAM t FULL")).isEqualTo(commands.execute("XINFO STREAM s FULL"));
+
+        commands.execute("XNACK t g FAIL IDS 1 2");
+        assertThat(commands.execute("XREADGROUP GROUP g b CLAIM 1 STREAMS t >")).matches(".*3-0.*1-0.*2-0.*");
+    }
+
+    @Test
+    void rejectsIdempotentProducers() {
+        assertThat(commands.execute("XADD s IDMP producer 1 * a b")).contains("not supported", "option IDMP");
     }
 
     @Test

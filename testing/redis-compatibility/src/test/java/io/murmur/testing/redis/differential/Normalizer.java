@@ -49,6 +49,7 @@ final class Normalizer {
                         : reply.withItems(reply.items().stream()
                                 .map(Normalizer::pendingRow)
                                 .toList());
+            case "XREADGROUP" -> command.contains("CLAIM") ? claimed(reply) : reply;
             case "XINFO" -> streamInfo(reply, command.size() != request.size());
             case "DUMP" -> map(reply, "$", this::decode);
             default -> reply;
@@ -60,6 +61,16 @@ final class Normalizer {
         List<Resp> items = new ArrayList<>(row.items());
         items.set(2, map(items.get(2), ":", Normalizer::days));
         return row.withItems(items);
+    }
+
+    /** Rounds the idle times of claimed entries to days, and sorts the entries, because their times can be equal. */
+    private static Resp claimed(Resp reply) {
+        List<Resp> items = reply.items();
+        if (!items.isEmpty() && items.stream().allMatch(item -> item.items().size() == 4)) {
+            return reply.withItems(
+                    sorted(items.stream().map(Normalizer::pendingRow).toList(), 1));
+        }
+        return reply.withItems(items.stream().map(Normalizer::claimed).toList());
     }
 
     private static String days(String millis) {
