@@ -21,6 +21,12 @@ public final class ErrorReplyException extends IOException {
         return List.of(codes).contains(String.valueOf(getMessage()).split(" ", 2)[0]);
     }
 
+    /** Returns whether the server lacks the command, as a managed service does for those that it has removed. */
+    public boolean isUnknownCommand() {
+        String reply = String.valueOf(getMessage());
+        return reply.startsWith("ERR unknown command") || reply.startsWith("ERR unknown subcommand");
+    }
+
     /**
      * Returns an exception that names the Redis server that sent this reply. If a password, a permission or a command is
      * missing, it is a {@link MigrationException} that says what to add.
@@ -31,7 +37,7 @@ public final class ErrorReplyException extends IOException {
         if (hasCode("NOAUTH")) {
             return new MigrationException(message + ". Give its password");
         }
-        if (reply.startsWith("ERR unknown command") || reply.startsWith("ERR unknown subcommand")) {
+        if (isUnknownCommand()) {
             return new MigrationException(message + ". A migration needs this command, and Redis 7.0 or later");
         }
         if (reply.contains("NOPERM")) {

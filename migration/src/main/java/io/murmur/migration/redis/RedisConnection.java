@@ -91,6 +91,10 @@ public final class RedisConnection implements AutoCloseable {
 
     /** Sends commands together, and returns their replies, including errors. */
     public List<@Nullable Object> pipeline(List<byte[][]> commands) throws IOException {
+        return exchange(commands, commands.size());
+    }
+
+    private List<@Nullable Object> exchange(List<byte[][]> commands, int replies) throws IOException {
         if (!isOpen()) {
             // Jedis would try to connect again.
             throw new IOException("the connection to " + address + " is closed");
@@ -99,10 +103,15 @@ public final class RedisConnection implements AutoCloseable {
             for (byte[][] command : commands) {
                 connection.sendCommand(() -> command[0], Arrays.copyOfRange(command, 1, command.length));
             }
-            return convert(connection.getMany(commands.size()));
+            return convert(connection.getMany(replies));
         } catch (JedisException e) {
             throw failed(e);
         }
+    }
+
+    /** Waits for a reply that no command has requested, such as a message of a subscription. */
+    public @Nullable Object receive() throws IOException {
+        return exchange(List.of(), 1).getFirst();
     }
 
     private IOException failed(JedisException cause) {
@@ -158,6 +167,16 @@ public final class RedisConnection implements AutoCloseable {
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> fields.put(parts[0], parts[1]));
         return fields;
+    }
+
+    /** Returns an array reply of alternating names and texts as a map, or throws an error reply. */
+    public static Map<String, String> pairs(@Nullable Object reply) throws ErrorReplyException {
+        List<?> elements = list(reply);
+        Map<String, String> pairs = new HashMap<>();
+        for (int i = 0; i < elements.size(); i += 2) {
+            pairs.put(text(elements.get(i)), text(elements.get(i + 1)));
+        }
+        return pairs;
     }
 
     @Override

@@ -7,6 +7,7 @@ import static io.murmur.migration.redis.RedisConnection.number;
 import static io.murmur.migration.redis.RedisConnection.text;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.KeyFilter;
@@ -17,6 +18,8 @@ import io.murmur.model.Database;
 import io.murmur.model.Slots;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.DumpPayload;
+import io.murmur.redis.rdb.LibraryPayload;
+import io.murmur.redis.rdb.RdbDialect;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,9 +30,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -52,11 +57,20 @@ public final class RedisDataset implements Dataset {
     /** Limits the time for which a transaction delays the server's other clients. */
     private static final int MAX_TRANSACTION_KEYS = 100;
 
+    /** Stays far below the default {@code proto-max-bulk-len}, which limits the payload of {@code RESTORE}. */
+    private static final long MAX_RESTORE_BYTES = 128 << 20;
+
     private static final int MAX_REDIRECTS = 5;
+
+    /** This and the next constant are replies to {@code PEXPIRETIME}. */
+    private static final long NO_EXPIRY = -1;
+
+    private static final long NO_KEY = -2;
 
     private final RedisSource source;
     private final KeyFilter filter;
     private final ServerConnections connections;
+    private final long maxRestoreBytes;
 
     /** The states that keys had when their master was at an offset of its replication stream. */
     public record Reading(String replicationId, long offset, List<KeyState> states) {}
@@ -74,6 +88,12 @@ public final class RedisDataset implements Dataset {
     }
 
     public RedisDataset(RedisSource source, KeyFilter filter) {
+        this(source, filter, MAX_RESTORE_BYTES);
+    }
+
+    /** Creates a dataset that writes larger collections than {@code maxRestoreBytes} in steps. */
+    public RedisDataset(RedisSource source, KeyFilter filter, long maxRestoreBytes) {
+        this.maxRestoreBytes = maxRestoreBytes;
         this.source = source;
         this.filter = filter;
         this.connections = new ServerConnections(source.login(), TIMEOUT);
@@ -146,8 +166,8 @@ public final class RedisDataset implements Dataset {
     /** Returns the number of keys in all databases that are not skipped, including keys that are. */
     public long estimateSize() throws IOException {
         long size = 0;
-        for (Shard shard : source.shards()) {
-            for (long count : keyCounts(shard.master()).values()) {
+        for (HostAndPort master : source.masters()) {
+            for (long count : keyCounts(master).values()) {
                 size += count;
             }
         }
@@ -206,7 +226,8 @@ public final class RedisDataset implements Dataset {
     private Map<DatabaseKey, Long> sizes(List<DatabaseKey> keys) throws IOException {
         Map<DatabaseKey, Long> sizes = new HashMap<>();
         route(keys, (route, routed) -> {
-            List<@Nullable Object> replies = runForEach(route, routed, key -> command("MEMORY", "USAGE", key.name()));
+            List<@Nullable Object> replies = 
+                    runEach(route, Lists.transform(routed, key -> command("MEMORY", "USAGE", key.name())));
             for (int i = 0; i < routed.size(); i++) {
                 if (replies.get(i) instanceof Long size) {
                     sizes.put(routed.get(i), size);
@@ -238,6 +259,40 @@ public final class RedisDataset implements Dataset {
         return keys.stream()
                 .map(key -> Objects.requireNonNullElseGet(states.get(key), () -> KeyState.absent(key)))
                 .toList();
+    }
+
+    /** Returns the keys that do not exist, without reading any value. */
+    public List<DatabaseKey> absentKeys(List<DatabaseKey> keys) throws IOException {
+        Set<DatabaseKey> absent = new LinkedHashSet<>(keys);
+        route(keys, (route, routed) -> {
+            Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
+            List<@Nullable Object> replies =
+                    runEach(route, Lists.transform(routed, key -> command("PEXPIRETIME", key.name())));
+            for (int i = 0; i < routed.size(); i++) {
+                if (replies.get(i) instanceof ErrorReplyException error) {
+                    errors.put(routed.get(i), error);
+                } else if (number(replies.get(i)) != NO_KEY) {
+                    absent.remove(routed.get(i));
+                }
+            }
+            return errors;
+        });
+        return List.copyOf(absent);
+    }
+
+    /** Returns the source code of the function libraries of all masters. A library on several masters is repeated. */
+    public List<byte[]> libraries() throws IOException {
+        List<byte[]> libraries = new ArrayList<>();
+        for (HostAndPort master : source.masters()) {
+            Object reply = run(new Route(master, 0, false), List.<byte[][]>of(command("FUNCTION", "DUMP")))
+                    .getFirst();
+            if (reply instanceof byte[] payload) {
+                libraries.addAll(LibraryPayload.read(payload, Integer.MAX_VALUE));
+            } else if (reply instanceof ErrorReplyException error && !error.isUnknownCommand()) {
+                throw error.explain(master);
+            }
+        }
+        return libraries;
     }
 
     /**
@@ -306,13 +361,13 @@ public final class RedisDataset implements Dataset {
 
         private static KeyState state(DatabaseKey key, byte @Nullable [] payload, long expiresAtMillis)
                 throws MigrationException {
-            if (payload == null || expiresAtMillis == -2) {
+            if (payload == null || expiresAtMillis == NO_KEY) {
                 return KeyState.absent(key);
             }
             checkSupported(key.database());
             try {
-                RedisValue value = DumpPayload.read(payload, Integer.MAX_VALUE);
-                return new KeyState(key, value, expiresAtMillis == -1 ? RedisValue.Field.NEVER : expiresAtMillis);
+                RedisValue value = DumpPayload.readTrusted(payload);
+                return new KeyState(key, value, expiresAtMillis == NO_EXPIRY ? RedisValue.Field.NEVER : expiresAtMillis);
             } catch (DumpException e) {
                 throw MigrationException.forKey(key, String.valueOf(e.getMessage()));
             }
@@ -352,7 +407,7 @@ public final class RedisDataset implements Dataset {
     }
 
     /** Returns the first error in the replies to a transaction, or else the reply to {@code EXEC}. */
-    private static @Nullable Object outcome(List<?> replies) {
+    static @Nullable Object outcome(List<?> replies) {
         for (Object reply : replies) {
             if ((reply instanceof List<?> results ? outcome(results) : reply) instanceof ErrorReplyException error) {
                 return error;
@@ -363,30 +418,65 @@ public final class RedisDataset implements Dataset {
 
     // ---- writing
 
+    /** Deleting a key in a database that does not exist has no effect. */
     @Override
     public void write(List<KeyState> states) throws IOException {
-        Map<DatabaseKey, KeyState> byKey = new LinkedHashMap<>();
-        states.forEach(state -> byKey.put(state.key(), state));
+        Map<DatabaseKey, KeyState> byKey = Maps.uniqueIndex(states, KeyState::key);
         route(byKey.keySet(), (route, keys) -> {
-            Map<DatabaseKey, byte[][]> commands = new HashMap<>();
+            RdbDialect dialect = RdbDialect.of(info(route.server(), "server"));
+            Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
+            Map<DatabaseKey, byte[][]> commands = new LinkedHashMap<>();
             for (DatabaseKey key : keys) {
                 KeyState state = Objects.requireNonNull(byKey.get(key));
-                RedisValue value = state.value();
-                long expiry = state.expiresAtMillis() == RedisValue.Field.NEVER ? 0 : state.expiresAtMillis();
-                commands.put(key, value == null ? command("DEL", key.name()) : command("RESTORE", key.name(), expiry, DumpPayload.write(value), "REPLACE", "ABSTTL"));
+                if (state.estimateBytes() > maxRestoreBytes && StepwiseRestore.supports(state, dialect)) {
+                    writeInSteps(route, state, dialect);
+                } else {
+                    commands.put(key, writeCommand(state, dialect));
+                }
             }
-            List<@Nullable Object> replies = runForEach(route, keys, key -> Objects.requireNonNull(commands.get(key)));
-            Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
-            for (int i = 0; i < keys.size(); i++) {
+            List<DatabaseKey> sent = List.copyOf(commands.keySet());
+            List<@Nullable Object> replies = runEach(route, commands.values());
+            for (int i = 0; i < sent.size(); i++) {
                 if (replies.get(i) instanceof ErrorReplyException error) {
-                    if (error.hasCode("ERR")) {
-                        throw MigrationException.forKey(keys.get(i), route.server() + " replied " + error.getMessage());
-                    }
-                    errors.put(keys.get(i), error);
+                    checkStorable(Objects.requireNonNull(byKey.get(sent.get(i))), route, error);
+                    errors.put(sent.get(i), error);
                 }
             }
             return errors;
         });
+    }
+
+    private static byte[][] writeCommand(KeyState state, RdbDialect dialect) throws MigrationException {
+        RedisValue value = state.value();
+        if (value == null) {
+            return command("DEL", state.key().name());
+        }
+        long expiry = state.expiresAtMillis() == RedisValue.Field.NEVER ? 0 : Math.max(1, state.expiresAtMillis());
+        try {
+            byte[] payload = DumpPayload.write(value, dialect);
+            return command("RESTORE", state.key().name(), expiry, payload, "REPLACE", "ABSTTL");
+        } catch (DumpException e) {
+            throw MigrationException.forKey(state.key(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Fails instead of following a redirection, because {@code RENAME} is impossible in a slot that is moving. */
+    private void writeInSteps(Route route, KeyState state, RdbDialect dialect) throws IOException {
+        // A new connection in the middle could lead to a server that has lost the first steps.
+        try (RedisConnection connection = source.connect(route.server())) {
+            select(connection, route.database());
+            new StepwiseRestore(connection, state).run(dialect);
+        } catch (ErrorReplyException e) {
+            checkStorable(state, route, e);
+            throw e.explain(route.server());
+        }
+    }
+
+    private static void checkStorable(KeyState state, Route route, ErrorReplyException error)
+            throws MigrationException {
+        if (error.hasCode("ERR") && state.value() != null) {
+            throw MigrationException.forKey(state.key(), route.server() + " replied '" + error.getMessage() + "'");
+        }
     }
 
     // ---- routing
@@ -437,15 +527,14 @@ public final class RedisDataset implements Dataset {
         return groups;
     }
 
-    /** Runs one command for each key, and returns its replies. */
-    private List<@Nullable Object> runForEach(
-            Route route, List<DatabaseKey> keys, Function<DatabaseKey, byte[][]> toCommand) throws IOException {
+    /** Runs commands that have one key each, and returns their replies. */
+    private List<@Nullable Object> runEach(Route route, Collection<byte[][]> requests) throws IOException {
         List<byte[][]> commands = new ArrayList<>();
-        for (DatabaseKey key : keys) {
+        for (byte[][] request : requests) {
             if (route.isAsking()) {
                 commands.add(command("ASKING"));
             }
-            commands.add(toCommand.apply(key));
+            commands.add(request);
         }
         List<@Nullable Object> replies = run(route, commands);
         return route.isAsking() ? Lists.transform(Lists.partition(replies, 2), RedisDataset::outcome) : replies;
@@ -468,6 +557,7 @@ public final class RedisDataset implements Dataset {
             try {
                 connection.call("SELECT", 0);
             } catch (ErrorReplyException e) {
+                // The next request must not run in the wrong database.
                 connection.close();
             }
         }

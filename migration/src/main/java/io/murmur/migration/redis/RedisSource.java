@@ -101,6 +101,22 @@ public final class RedisSource implements AutoCloseable {
         return List.of(new Shard(master, Set.of("master"), slots));
     }
 
+    /** Asks for the addresses of the current {@link #shards}. */
+    public List<HostAndPort> masters() throws IOException {
+        return shards().stream().map(Shard::master).toList();
+    }
+
+    /** Returns the replicas that Sentinel or the Cluster may promote. Call {@link #shards} first. */
+    synchronized List<HostAndPort> replicas() throws IOException {
+        if (sentinels != null) {
+            return sentinels.replicas();
+        }
+        return clusterNodes.stream()
+                .filter(node -> node.flags().contains("slave") && node.isLive())
+                .map(ClusterNodeLine::address)
+                .toList();
+    }
+
     private HostAndPort confirmed(HostAndPort master) throws IOException {
         if (!isMaster(info(master, "replication"))) {
             throw new IOException("the Sentinels name " + master + " as the master, but it is a replica");
@@ -142,6 +158,7 @@ public final class RedisSource implements AutoCloseable {
                 List<ClusterNodeLine> nodes = new ArrayList<>(nodesKnownTo(candidate));
                 nodes.sort(Comparator.comparing(node -> !node.flags().contains("myself")));
                 if (clusterNodes.isEmpty()) {
+                    // Even a reply without all slots names other nodes to ask.
                     clusterNodes = nodes;
                 }
                 List<Shard> shards = toShards(nodes);

@@ -1,6 +1,7 @@
 package io.murmur.migration.redis;
 
 import static io.murmur.migration.redis.RedisConnection.list;
+import static io.murmur.migration.redis.RedisConnection.pairs;
 import static io.murmur.migration.redis.RedisConnection.text;
 
 import io.murmur.migration.data.MigrationException;
@@ -10,9 +11,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import redis.clients.jedis.HostAndPort;
 
 /** Asks the Sentinels that monitor a master for its address. Not thread-safe. */
@@ -40,15 +43,34 @@ final class SentinelGroup implements AutoCloseable {
 
     /** Returns the master in the newest configuration, because a Sentinel may have missed a failover. */
     HostAndPort master() throws IOException {
+        return Collections.max(askAll(this::askForMaster), Comparator.comparingLong(Answer::epoch))
+                .master();
+    }
+
+    /** Returns the replicas that any Sentinel knows, including those that are down and former masters. */
+    List<HostAndPort> replicas() throws IOException {
+        Set<HostAndPort> replicas = new LinkedHashSet<>();
+        for (List<?> answer : askAll(sentinel -> list(sentinel.call("SENTINEL", "REPLICAS", masterName)))) {
+            for (Object each : answer) {
+                Map<String, String> replica = pairs(each);
+                replicas.add(new HostAndPort(
+                        replica.get("ip"), Integer.parseInt(Objects.requireNonNull(replica.get("port")))));
+            }
+        }
+        return List.copyOf(replicas);
+    }
+
+    /** Returns at least one answer. */
+    private <T> List<T> askAll(ServerConnections.Request<T> question) throws IOException {
         failedAtNanos.values().removeIf(nanos -> System.nanoTime() - nanos > RETRY_DELAY.toNanos());
         List<HostAndPort> ordered = new ArrayList<>(sentinels);
         ordered.sort(Comparator.comparing(failedAtNanos::containsKey));
-        List<Answer> answers = new ArrayList<>();
+        List<T> answers = new ArrayList<>();
         List<IOException> failures = new ArrayList<>();
         for (HostAndPort sentinel : ordered) {
             if (answers.isEmpty() || !failedAtNanos.containsKey(sentinel)) {
                 try {
-                    answers.add(connections.run(sentinel, this::ask));
+                    answers.add(connections.run(sentinel, question));
                     failedAtNanos.remove(sentinel);
                 } catch (IOException e) {
                     failures.add(e);
@@ -62,20 +84,16 @@ final class SentinelGroup implements AutoCloseable {
                     .findFirst()
                     .orElse(failures.getFirst());
         }
-        return Collections.max(answers, Comparator.comparingLong(Answer::epoch)).master();
+        return answers;
     }
 
-    private Answer ask(RedisConnection sentinel) throws IOException {
-        // During a failover, only this command has the new address. It is asked again after the epoch is known.
+    private Answer askForMaster(RedisConnection sentinel) throws IOException {
         if (sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName) == null) {
             throw new MigrationException("the Sentinel " + sentinel.address() + " has no master named '" + masterName
                     + "'. SENTINEL MASTERS lists the names");
         }
-        List<?> fields = list(sentinel.call("SENTINEL", "MASTER", masterName));
-        Map<String, String> master = new HashMap<>();
-        for (int i = 0; i < fields.size(); i += 2) {
-            master.put(text(fields.get(i)), text(fields.get(i + 1)));
-        }
+        Map<String, String> master = pairs(sentinel.call("SENTINEL", "MASTER", masterName));
+        // During a failover, that reply has the new epoch but the old address.
         List<?> address = list(sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName));
         return new Answer(
                 new HostAndPort(text(address.get(0)), Integer.parseInt(text(address.get(1)))),

@@ -3,6 +3,7 @@ package io.murmur.migration.redis;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import redis.clients.jedis.HostAndPort;
 
@@ -46,6 +47,8 @@ final class ServerConnections implements AutoCloseable {
         RedisConnection connection = new RedisConnection(address, login);
         connections.put(address, connection);
         connection.setTimeout(timeout);
+        // Keeps reads from changing which keys the server evicts. Servers before Redis 7.2 reply with an error.
+        connection.pipeline(List.<byte[][]>of(RedisConnection.command("CLIENT", "NO-TOUCH", "ON")));
         return connection;
     }
 

@@ -23,10 +23,19 @@ public final class DumpPayload {
      * @throws DumpException if the payload is corrupt or has an unsupported version or type
      */
     public static RedisValue read(byte[] payload, int maxBytes) throws DumpException {
+        return read(payload, maxBytes, ElementCollector.MAX_ELEMENTS);
+    }
+
+    /** Like {@link #read}, but for a payload from a trusted server, whose value may have any number of elements. */
+    public static RedisValue readTrusted(byte[] payload) throws DumpException {
+        return read(payload, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    private static RedisValue read(byte[] payload, int maxBytes, int maxElements) throws DumpException {
         int end = contentLength(payload);
         ByteArrayInputStream in = new ByteArrayInputStream(payload, 0, end);
         try {
-            RedisValue value = new ValueReader(new RdbReader(in, maxBytes)).read(in.read());
+            RedisValue value = new ValueReader(new RdbReader(in, maxBytes), maxElements).read(in.read());
             check(in.available() == 0);
             return value;
         } catch (DumpException e) {

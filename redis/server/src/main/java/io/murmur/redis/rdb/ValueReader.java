@@ -30,12 +30,19 @@ final class ValueReader {
 
     private final RdbReader in;
     private final ValueSplitter splitter;
+    private final int maxElements;
 
-    ValueReader(RdbReader in) {
-        this(in, ValueSplitter.none(in));
+    /** Creates a reader that keeps each value whole. */
+    ValueReader(RdbReader in, int maxElements) {
+        this(in, ValueSplitter.none(in), maxElements);
     }
 
     ValueReader(RdbReader in, ValueSplitter splitter) {
+        this(in, splitter, ElementCollector.MAX_ELEMENTS);
+    }
+
+    private ValueReader(RdbReader in, ValueSplitter splitter, int maxElements) {
+        this.maxElements = maxElements;
         this.splitter = splitter;
         this.in = in;
     }
@@ -106,11 +113,11 @@ final class ValueReader {
         for (long left = in.readLength(); left > 0; left--) {
             splitter.splitIfFull(elements, toValue);
             List<T> group = next.read();
-            if (elements.size() <= ElementCollector.MAX_ELEMENTS) {
+            if (elements.size() <= maxElements) {
                 elements.addAll(group);
             }
         }
-        if (elements.size() > ElementCollector.MAX_ELEMENTS) {
+        if (elements.size() > maxElements) {
             throw DumpException.tooManyElements();
         }
         return toValue.apply(elements);
