@@ -5,6 +5,7 @@ import io.murmur.cli.admin.BackupCommand;
 import io.murmur.cli.admin.CacheCommand;
 import io.murmur.cli.admin.ImportCommand;
 import io.murmur.cli.admin.LeaveCommand;
+import io.murmur.cli.admin.MigrateCommand;
 import io.murmur.cli.admin.MoveCommand;
 import io.murmur.cli.admin.RecoverCommand;
 import io.murmur.cli.admin.RemoveCommand;
@@ -47,6 +48,7 @@ import picocli.CommandLine.Command;
             WatchCommand.class,
             RepairCommand.class,
             BackupCommand.class,
+            MigrateCommand.class,
             ImportCommand.class,
             LeaveCommand.class,
             RemoveCommand.class,

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.cli.common.LoginOptions;
 import io.murmur.client.MurmurClient;
+import io.murmur.migration.redis.RedisLogin;
+import io.murmur.migration.target.MurmurTarget;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.transport.TlsFailure;
 import java.io.IOException;
@@ -199,7 +201,39 @@ final class AdminHttpClient {
         return builder.build();
     }
 
+    /** Returns a cache as the target of a migration or an import. */
+    MurmurTarget target(MurmurClient client, String cache) throws IOException, InterruptedException {
+        return new MurmurTarget(client, cache, MigrationTargets.redisAddresses(cluster()), redisLogin());
+    }
+
+    /** Returns the same credentials for the nodes' Redis ports, where a token is a password without a user. */
+    private RedisLogin redisLogin() throws IOException {
+        SSLContext tls = login.tls();
+        if (tls == null) {
+            return RedisLogin.NONE;
+        }
+        WireCredentials.Password user = login.login();
+        return user == null
+                ? new RedisLogin(tls, null, token.configured())
+                : new RedisLogin(tls, user.user(), user.password());
+    }
+
+    /** Returns the contacted node's settings. */
+    JsonNode config() throws IOException, InterruptedException {
+        return get(address, "/config", REQUEST_TIMEOUT);
+    }
+
+    /** Returns a node's metrics in Prometheus' text format, or its error response. */
+    String metrics(String nodeAddress) throws IOException, InterruptedException {
+        return send(nodeAddress, getRequest(nodeAddress, "/metrics", MEMBER_VIEW_TIMEOUT), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
     private JsonNode get(String from, String path, Duration timeout) throws IOException, InterruptedException {
+        return sendForJson(from, getRequest(from, path, timeout));
+    }
+
+    private HttpRequest.Builder getRequest(String from, String path, Duration timeout) throws IOException {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri(from, path)).GET().timeout(timeout);
         // Without TLS, reads need no authentication.
@@ -207,7 +241,7 @@ final class AdminHttpClient {
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
-        return sendForJson(from, request);
+        return request;
     }
 
     /**

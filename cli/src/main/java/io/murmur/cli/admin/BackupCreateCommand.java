@@ -8,6 +8,7 @@ import io.murmur.cli.backup.BackupOwners;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
+import io.murmur.migration.progress.ByteSizes;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
@@ -119,8 +120,8 @@ final class BackupCreateCommand extends Subcommand {
             snapshots.missing().forEach((member, why) -> out.println("skipped node " + member + ": " + why));
             Backup backup = new Backup(name, cluster.cluster(), version, files, caches, owners, snapshotDuration);
             backups.write(backup);
-            out.println(name + ": " + nodes + " nodes, " + TextTable.bytes(backup.bytes()) + ", of which "
-                    + TextTable.bytes(fetchedBytes) + " were fetched; transactions were paused for "
+            out.println(name + ": " + nodes + " nodes, " + ByteSizes.format(backup.bytes()) + ", of which "
+                    + ByteSizes.format(fetchedBytes) + " were fetched; transactions were paused for "
                     + snapshots.pause().toMillis() + " ms");
         }
         out.flush();

@@ -4,6 +4,7 @@ import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -27,7 +28,7 @@ final class BackupListCommand extends Subcommand {
         for (String name : backups.names()) {
             Backup backup = backups.read(name);
             table.row(
-                    name, backup.cluster(), Integer.toString(backup.caches().size()), TextTable.bytes(backup.bytes()));
+                    name, backup.cluster(), Integer.toString(backup.caches().size()), ByteSizes.format(backup.bytes()));
         }
         table.print(out);
         for (ChangeArchive archive : backups.changes()) {

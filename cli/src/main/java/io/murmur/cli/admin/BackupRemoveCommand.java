@@ -1,6 +1,7 @@
 package io.murmur.cli.admin;
 
 import io.murmur.cli.common.Subcommand;
+import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -24,7 +25,7 @@ final class BackupRemoveCommand extends Subcommand {
     @Override
     public Integer call() throws IOException {
         PrintWriter out = out();
-        out.println(name + " removed; " + TextTable.bytes(folder.open().remove(name)) + " freed");
+        out.println(name + " removed; " + ByteSizes.format(folder.open().remove(name)) + " freed");
         out.flush();
         return 0;
     }

@@ -2,6 +2,7 @@ package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -60,7 +61,7 @@ final class CacheListCommand extends Subcommand {
                     CacheTable.forecast(cache, "hitRatioWithHalf"),
                     CacheTable.forecast(cache, "hitRatioWithTwice"),
                     isBounded ? cache.path("entries").asText() : "-",
-                    isBounded ? TextTable.bytes(cache.path("bytes").asLong()) : "-",
+                    isBounded ? ByteSizes.format(cache.path("bytes").asLong()) : "-",
                     isBounded ? CacheTable.percent(CacheTable.utilization(cache)) : "-",
                     isBounded ? cache.path("eviction").asText() : "-",
                     isBounded ? cache.path("evicted").asText() : "-");
@@ -71,8 +72,8 @@ final class CacheListCommand extends Subcommand {
             for (JsonNode cache : page.path("caches")) {
                 bytes += cache.path("bytes").asLong();
             }
-            out.println("all caches: " + TextTable.bytes(bytes) + " of "
-                    + TextTable.bytes(page.path("maxBytes").asLong()) + " allowed on this node");
+            out.println("all caches: " + ByteSizes.format(bytes) + " of "
+                    + ByteSizes.format(page.path("maxBytes").asLong()) + " allowed on this node");
         }
         out.flush();
         return 0;

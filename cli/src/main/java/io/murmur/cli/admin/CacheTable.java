@@ -1,6 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.migration.progress.ByteSizes;
 import java.io.PrintWriter;
 import java.util.Locale;
 
@@ -24,7 +25,7 @@ final class CacheTable {
         table.row("max entries", limit(cache, "maxEntries"));
         if (cache.has("eviction")) {
             table.row("eviction", cache.path("eviction").asText());
-            table.row("local bytes", TextTable.bytes(cache.path("bytes").asLong()));
+            table.row("local bytes", ByteSizes.format(cache.path("bytes").asLong()));
             table.row("local entries", cache.path("entries").asText());
             table.row("full", percent(utilization(cache)));
             table.row("local evictions", cache.path("evicted").asText());
@@ -59,7 +60,7 @@ final class CacheTable {
 
     private static String limit(JsonNode cache, String name) {
         JsonNode limit = cache.path(name);
-        return !limit.isNumber() ? "-" : name.equals("maxBytes") ? TextTable.bytes(limit.asLong()) : limit.asText();
+        return !limit.isNumber() ? "-" : name.equals("maxBytes") ? ByteSizes.format(limit.asLong()) : limit.asText();
     }
 
     /**

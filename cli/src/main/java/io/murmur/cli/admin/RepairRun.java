@@ -2,6 +2,7 @@ package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.migration.progress.RemainingTime;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

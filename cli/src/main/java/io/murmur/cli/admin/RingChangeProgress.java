@@ -1,5 +1,6 @@
 package io.murmur.cli.admin;
 
+import io.murmur.migration.progress.RemainingTime;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.murmur.cli.admin;
 
 import io.murmur.cli.common.Subcommand;
+import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -93,7 +94,7 @@ public final class StatusCommand extends Subcommand {
                     Integer.toString(nodeInfo.weight()),
                     Integer.toString(nodeInfo.partitions()),
                     String.format(Locale.ROOT, "%.1f %%", nodeInfo.share() * 100),
-                    isKnown ? TextTable.bytes(nodeInfo.loadBytes()) : "-",
+                    isKnown ? ByteSizes.format(nodeInfo.loadBytes()) : "-",
                     nodeInfo.isGossiping() ? String.format(Locale.ROOT, "%.1f", nodeInfo.phi()) : "-",
                     isKnown ? Long.toString(nodeInfo.epoch()) : "-",
                     nodeInfo.votes() ? "yes" : "no",

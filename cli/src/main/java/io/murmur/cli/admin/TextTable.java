@@ -3,7 +3,6 @@ package io.murmur.cli.admin;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** Prints rows of text in aligned columns. Numeric columns are right-aligned. */
 public final class TextTable {
@@ -46,17 +45,5 @@ public final class TextTable {
     /** Returns whether the cell is a number with an optional unit, or the placeholder "-". */
     private static boolean isNumber(String cell) {
         return cell.matches("-|[0-9.]+( ?([KMGT]iB|B|%))?");
-    }
-
-    /** Formats a byte count with a binary unit, such as "1.5 MiB". */
-    static String bytes(long bytes) {
-        String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
-        double value = bytes;
-        int unit = 0;
-        while (value >= 1024 && unit < units.length - 1) {
-            value /= 1024;
-            unit++;
-        }
-        return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", value, units[unit]);
     }
 }

@@ -72,8 +72,9 @@ public final class Tls {
         }
     }
 
-    /** Creates a JDK context that presents a client certificate. */
-    public static SSLContext context(Collection<X509Certificate> trust, Identity identity) throws SSLException {
+    /** Creates a JDK context that presents a client certificate. If {@code trust} is null, it trusts the JDK's CAs. */
+    public static SSLContext context(@Nullable Collection<X509Certificate> trust, Identity identity)
+            throws SSLException {
         return ((JdkSslContext) clientContext(trust, identity)).context();
     }
 

@@ -1,0 +1,72 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.migration.check.TargetCluster;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import redis.clients.jedis.HostAndPort;
+
+/** Describes a cluster for a migration, from the responses of its HTTP API. */
+final class MigrationTargets {
+    private MigrationTargets() {}
+
+    /** Returns the Redis ports of the nodes in the contacted node's region, including those that are down. */
+    static List<HostAndPort> redisAddresses(ClusterStatus status) throws IOException {
+        Set<String> regions = status.nodes().stream()
+                .filter(member -> member.name().equals(status.respondingNode()))
+                .map(ClusterStatus.NodeStatus::region)
+                .collect(Collectors.toSet());
+        List<HostAndPort> addresses = new ArrayList<>();
+        for (JsonNode member : status.json().path("nodes")) {
+            String address = member.path("resp").asText();
+            if (!address.isEmpty() && member.path("share").asDouble() > 0 && regions.contains(member.path("region").asText())) {
+                addresses.add(HostAndPort.from(address));
+            }
+        }
+        if (addresses.isEmpty()) {
+            throw new IOException("no member of the cluster has a Redis port; set resp.enabled");
+        }
+        return addresses;
+    }
+
+    static TargetCluster describe(AdminHttpClient node) throws IOException, InterruptedException {
+        ClusterStatus status = node.cluster();
+        List<TargetCluster.NodeResources> resources = new ArrayList<>();
+        for (ClusterStatus.NodeStatus member : status.nodes()) {
+            if (member.share() > 0) {
+                double regionShare = status.nodes().stream()
+                        .filter(other -> other.region().equals(member.region()))
+                        .mapToDouble(ClusterStatus.NodeStatus::share)
+                        .sum();
+                String metrics = metrics(node, node.addressOf(status, member));
+                resources.add(new TargetCluster.NodeResources(
+                        member.name(),
+                        member.share() / regionShare,
+                        gauge(metrics, "murmur_disk_free_bytes"),
+                        gauge(metrics, "jvm_memory_max_bytes{area=\"heap\"}")));
+            }
+        }
+        JsonNode byPrefix = node.config().path("settings").path("resp.cache-by-prefix");
+        return new TargetCluster(node.ring().path("cluster").asText(), byPrefix.path("value").asBoolean(), resources);
+    }
+
+    /** Returns an empty text if the node's HTTP port cannot be reached from here. */
+    private static String metrics(AdminHttpClient node, String address) throws InterruptedException {
+        try {
+            return node.metrics(address);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private static long gauge(String metrics, String name) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElse(-1);
+    }
+}

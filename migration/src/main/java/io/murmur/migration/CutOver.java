@@ -1,0 +1,231 @@
+package io.murmur.migration;
+
+import io.murmur.migration.data.DatabaseKey;
+import io.murmur.migration.data.Follower;
+import io.murmur.migration.verify.MigrationSide;
+import io.murmur.migration.verify.Verifier;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * Ends a migration with a short pause of writes. It verifies all keys while writes continue, and then, in shorter and
+ * shorter rounds, the keys that changed meanwhile. Only the last round needs the pause.
+ *
+ * <p>The first pause is short and ends by itself. It is extended only after the cut-over is recorded, so a crash never
+ * leaves the origin paused for long without that record. Not thread-safe.
+ */
+final class CutOver {
+    private static final int MAX_CHANGED_KEYS_IN_MEMORY = 200_000;
+
+    /** Another round would not noticeably shorten the pause after a round of this length. */
+    private static final Duration SHORT_ROUND = Duration.ofMillis(200);
+
+    /** The rounds end after so many in a row that were not clearly shorter than the shortest one. */
+    private static final int MAX_ROUNDS_WITHOUT_GAIN = 5;
+
+    /** The writers of an origin that cannot be paused count as stopped after this time without a change. */
+    private static final Duration QUIET_TIME = Duration.ofSeconds(1);
+
+    /** Blocks the writes of the origin's clients. */
+    interface Pause {
+        /** Starts or extends the pause, which ends by itself after this time. */
+        void pause(Duration time) throws IOException, InterruptedException;
+
+        void resume() throws IOException, InterruptedException;
+    }
+
+    /** Stores in the state folder whether the cut-over has happened. */
+    interface Recorder {
+        void record(boolean isCutOver) throws IOException, InterruptedException;
+    }
+
+    private final FollowerLoop loop;
+    private final MigrationSide origin;
+    private final Verifier verifier;
+    private final Recorder recorder;
+    private final Consumer<String> out;
+    private final ChangedKeys changed;
+    private int fullCopies;
+
+    CutOver(
+            FollowerLoop loop,
+            MigrationSide origin,
+            MigrationSide replica,
+            Recorder recorder,
+            Path tempFolder,
+            Consumer<String> out) {
+        this.loop = loop;
+        this.origin = origin;
+        this.verifier = new Verifier(origin, replica, loop, out);
+        this.recorder = recorder;
+        this.out = out;
+        this.changed = new ChangedKeys(tempFolder, MAX_CHANGED_KEYS_IN_MEMORY);
+    }
+
+    /**
+     * Cuts over by pausing the origin. After a failure, the origin accepts writes, and the follower continues.
+     *
+     * @param maxPause the time after which the cut-over is abandoned
+     * @param keepPaused how long the origin stays paused after a success
+     * @return for how long writes have been paused
+     */
+    Duration withPause(Pause pause, Duration maxPause, Duration keepPaused) throws IOException, InterruptedException {
+        try (changed) {
+            verifyAll();
+            Duration lastRound = shortenRounds();
+            if (lastRound.compareTo(maxPause) > 0) {
+                throw new IOException("verifying the latest changes takes " + lastRound.toMillis()
+                        + " ms; try again when there are fewer writes, or raise --max-pause");
+            }
+            out.accept("pausing the writes of " + origin.name());
+            return pauseAndFinish(pause, maxPause, keepPaused);
+        } finally {
+            loop.stopListening();
+        }
+    }
+
+    private Duration pauseAndFinish(Pause pause, Duration maxPause, Duration keepPaused)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        try {
+            pause.pause(maxPause);
+            loop.run(Follower::drain);
+            requireWithin(maxPause, start);
+            try {
+                verifyLastChanges();
+            } finally {
+                // Once the pause has ended, differences are to be expected.
+                requireWithin(maxPause, start);
+            }
+            recorder.record(true);
+            pause.pause(keepPaused);
+            requireWithin(maxPause, start);
+            loop.finish();
+            return since(start);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            undo(pause);
+            throw e;
+        }
+    }
+
+    /** Resumes the origin before it removes the record, so that a long pause is always recorded. */
+    private void undo(Pause pause) throws IOException, InterruptedException {
+        Thread.interrupted();
+        try {
+            pause.resume();
+            out.accept(origin.name() + " accepts writes again");
+        } catch (IOException e) {
+            out.accept("cannot resume " + origin.name() + ": " + e.getMessage()
+                    + "; if its writes stay blocked, run CLIENT UNPAUSE on each master");
+        }
+        recorder.record(false);
+    }
+
+    private static void requireWithin(Duration maxPause, long startNanos) throws IOException {
+        if (since(startNanos).compareTo(maxPause) >= 0) {
+            throw new IOException("the pause exceeded " + maxPause.toMillis()
+                    + " ms; try again when there are fewer writes, or raise --max-pause");
+        }
+    }
+
+    /**
+     * Cuts over once the operator has stopped the origin's writers. After a failure, the follower continues.
+     *
+     * @param maxWait how long to wait for the writers to stop, after all keys are verified
+     */
+    void withoutPause(Duration maxWait) throws IOException, InterruptedException {
+        try (changed) {
+            verifyAll();
+            long start = System.nanoTime();
+            for (boolean isFirst = true; !isQuiet(); isFirst = false) {
+                String problem = "changes keep arriving; stop the applications that write to " + origin.name();
+                if (since(start).compareTo(maxWait) >= 0) {
+                    throw new IOException(problem + ", and try again");
+                }
+                if (isFirst) {
+                    out.accept(problem + " within " + maxWait.toSeconds() + " s");
+                }
+            }
+            verifyLastChanges();
+            try {
+                recorder.record(true);
+                loop.finish();
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                Thread.interrupted();
+                recorder.record(false);
+                throw e;
+            }
+        } finally {
+            loop.stopListening();
+        }
+    }
+
+    /** Runs a round, and returns whether no key is written for a while. Keys may still expire. */
+    private boolean isQuiet() throws IOException, InterruptedException {
+        round();
+        Set<DatabaseKey> recent = ConcurrentHashMap.newKeySet();
+        loop.listen(key -> {
+            changed.add(key);
+            recent.add(key);
+        });
+        Thread.sleep(QUIET_TIME);
+        loop.run(Follower::drain);
+        loop.listen(changed::add);
+        return origin.metadata().missing(List.copyOf(recent)).size() == recent.size();
+    }
+
+    private void verifyAll() throws IOException, InterruptedException {
+        loop.run(Follower::drain);
+        fullCopies = loop.progress().fullCopies();
+        loop.listen(changed::add);
+        verifier.compareAll(changed::add);
+        out.accept(verifier.summary());
+        requireEqual();
+    }
+
+    /** Runs rounds until they are short or stop getting shorter, and returns the length of the last one. */
+    private Duration shortenRounds() throws IOException, InterruptedException {
+        long shortestNanos = Long.MAX_VALUE;
+        for (int roundsWithoutGain = 0; ; ) {
+            long start = System.nanoTime();
+            long keys = round();
+            Duration time = since(start);
+            out.accept("verified " + keys + " changed keys in " + time.toMillis() + " ms");
+            roundsWithoutGain = time.toNanos() < shortestNanos * 0.9 ? 0 : roundsWithoutGain + 1;
+            shortestNanos = Math.min(shortestNanos, time.toNanos());
+            if (time.compareTo(SHORT_ROUND) <= 0 || roundsWithoutGain == MAX_ROUNDS_WITHOUT_GAIN) {
+                return time;
+            }
+        }
+    }
+
+    /** Compares the changed keys, leaves those that mismatch to the next round, and returns the number of keys. */
+    private long round() throws IOException, InterruptedException {
+        loop.run(Follower::drain);
+        return changed.take(keys -> verifier.compareQuickly(keys).forEach(changed::add));
+    }
+
+    private void verifyLastChanges() throws IOException, InterruptedException {
+        changed.take(verifier::compareAtRest);
+        requireEqual();
+    }
+
+    private void requireEqual() throws IOException {
+        if (loop.progress().fullCopies() != fullCopies) {
+            throw new IOException("a new full copy has started; try again");
+        }
+        if (verifier.differences() > 0) {
+            throw new IOException(verifier.differences() + " keys or libraries differ; write them again in " + origin.name()
+                    + ", or restart the migration with --skip-keys PATTERN");
+        }
+    }
+
+    private static Duration since(long startNanos) {
+        return Duration.ofNanos(System.nanoTime() - startNanos);
+    }
+}

@@ -1,0 +1,276 @@
+package io.murmur.migration;
+
+import com.google.common.base.Splitter;
+import io.murmur.migration.StateFolder.Stage;
+import io.murmur.migration.StateFolder.Start;
+import io.murmur.migration.StateFolder.Subfolder;
+import io.murmur.migration.check.MigrationCheck;
+import io.murmur.migration.check.TargetCluster;
+import io.murmur.migration.data.DatabaseKey;
+import io.murmur.migration.data.Dataset;
+import io.murmur.migration.data.Follower;
+import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.Progress;
+import io.murmur.migration.progress.MigrationMetricsServer;
+import io.murmur.migration.progress.MigrationOutput;
+import io.murmur.migration.progress.ProgressReporter;
+import io.murmur.migration.psync.PsyncFollower;
+import io.murmur.migration.redis.RedisConnection;
+import io.murmur.migration.redis.RedisDataset;
+import io.murmur.migration.redis.RedisSource;
+import io.murmur.migration.redis.SourcePause;
+import io.murmur.migration.target.MurmurDataset;
+import io.murmur.migration.target.MurmurTarget;
+import io.murmur.migration.verify.MigrationSide;
+import io.murmur.migration.verify.RespMetadata;
+import io.murmur.migration.verify.Verifier;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.HostAndPort;
+
+/**
+ * Runs a migration from Redis to Murmur, or back, until its cut-over. One thread runs the follower. Another one serves
+ * {@link #verify} and {@link #cutOver}, which other processes call.
+ */
+public final class Migration {
+    private static final String VERIFY = "verify";
+    private static final String CUT_OVER = "cut-over";
+
+    /** How long the origin is watched for writes after the cut-over. */
+    private static final Duration LAST_CHECK = Duration.ofSeconds(1);
+
+    private static final String SCAN_WARNING = "scanning Redis and following its keyspace notifications. Transactions do"
+            + " not arrive atomically, each change copies its whole key, and a restart or a broken link needs a new scan."
+            + " Changes without a notification, such as those of consumer groups, arrive late. Use --cut-over, which"
+            + " verifies the result";
+
+    private final MigrationSettings settings;
+    private final RedisSource source;
+    private final MurmurTarget target;
+    private final TargetCluster cluster;
+    private final MigrationOutput output;
+    private boolean scans;
+
+    public Migration(
+            MigrationSettings settings, RedisSource source, MurmurTarget target, TargetCluster cluster, MigrationOutput output) {
+        this.settings = settings;
+        this.source = source;
+        this.target = target;
+        this.cluster = cluster;
+        this.output = output;
+        this.scans = settings.scans();
+    }
+
+    /** Asks the migration that runs in a state folder to compare all keys. Returns 0 if they are equal, or else 1. */
+    public static int verify(Path stateFolder, Consumer<String> out) throws IOException {
+        return ControlSocket.request(stateFolder, VERIFY, out);
+    }
+
+    /**
+     * Asks the migration that runs in a state folder to cut over. Returns 0 if clients may switch, or else 1.
+     *
+     * @param maxPause how long Redis may be paused before the cut-over is abandoned; on the way back, how long to wait
+     *     for Murmur's writers to stop
+     * @param keepPaused how long Redis stays paused afterwards
+     */
+    public static int cutOver(Path stateFolder, Duration maxPause, Duration keepPaused, Consumer<String> out)
+            throws IOException {
+        return ControlSocket.request(stateFolder, CUT_OVER + " " + maxPause + " " + keepPaused, out);
+    }
+
+    /** Prints the check, and returns whether it found no blocker. Changes nothing. */
+    public boolean check() throws IOException {
+        return new MigrationCheck(source, target, cluster, settings.filter(), output::println)
+                .run(settings.stateFolder(), settings.replaces());
+    }
+
+    /**
+     * Copies and follows, and returns after the cut-over.
+     *
+     * @throws InterruptedException if the thread is interrupted, which stops the migration so that it can be resumed
+     */
+    public void run() throws IOException, InterruptedException {
+        try (StateFolder state = new StateFolder(settings.stateFolder())) {
+            follow(state, begin(state));
+        }
+    }
+
+    private KeyFilter begin(StateFolder state) throws IOException, InterruptedException {
+        String targetName = "cache '" + target.cache(0) + "' of cluster " + cluster.id();
+        Start start = state.plan(settings, targetName);
+        if (start == Start.FIRST && !settings.isReverse() && !check()) {
+            throw new MigrationException("nothing was changed, because the check has found blockers");
+        }
+        if (start == Start.FIRST && settings.isReverse() && !settings.replaces()) {
+            requireEmptySource();
+        }
+        if (start != Start.RESUME) {
+            deleteCheckpoint();
+        }
+        KeyFilter filter = state.begin(settings, targetName, start);
+        String cache = "cache '" + target.cache(0) + "'";
+        output.println((start == Start.RESUME ? "resuming" : "starting") + " the migration from "
+                + (settings.isReverse() ? cache + " to " + settings.source() : settings.source() + " to " + cache)
+                + "; its state is in " + settings.stateFolder());
+        return filter;
+    }
+
+    private void requireEmptySource() throws IOException, InterruptedException {
+        try (Dataset redis = new RedisDataset(source, settings.filter())) {
+            redis.scan(keys -> {
+                if (!keys.isEmpty()) {
+                    throw new MigrationException("Redis has keys, and " + settings.stateFolder()
+                            + " records no cut-over; pass the migration's --state, or add --replace to delete them");
+                }
+            });
+        }
+    }
+
+    /** Keeps a new follower from resuming at the position of an earlier one. */
+    private void deleteCheckpoint() throws IOException {
+        try (RedisConnection connection = target.connect()) {
+            connection.call("DEL", DatabaseKey.CHECKPOINT.name());
+        }
+    }
+
+    private Follower openFollower(StateFolder state, KeyFilter filter) throws IOException {
+        if (settings.isReverse()) {
+            output.println("Redis is no longer kept paused; no application may write to it until the next cut-over");
+            throw new MigrationException("--reverse is not available yet");
+        }
+        if (scans) {
+            output.println("warning: " + SCAN_WARNING);
+            state.delete(Subfolder.PSYNC);
+            deleteCheckpoint();
+            throw new MigrationException("--scan is not available yet");
+        }
+        state.delete(Subfolder.SCAN);
+        return new PsyncFollower(source, target, filter, state.create(Subfolder.PSYNC));
+    }
+
+    private void follow(StateFolder state, KeyFilter filter) throws IOException, InterruptedException {
+        InetSocketAddress metricsAddress = settings.metricsAddress();
+        try (FollowerLoop loop = new FollowerLoop(() -> openFollower(state, filter), output::println);
+                ControlSocket control = new ControlSocket(
+                        settings.stateFolder(), (request, out) -> serve(request, state, filter, loop, out))) {
+            try (ProgressReporter progress = new ProgressReporter(loop::progress, loop::retries, output);
+                    MigrationMetricsServer metrics =
+                            metricsAddress == null ? null : new MigrationMetricsServer(metricsAddress, progress)) {
+                if (metrics != null) {
+                    output.println("serving /metrics on port " + metrics.port());
+                }
+                progress.start();
+                followOrScan(loop);
+            }
+            control.awaitRequest(false);
+            loop.checkNoWrites(LAST_CHECK);
+        }
+        output.println("migration finished");
+    }
+
+    private void followOrScan(FollowerLoop loop) throws IOException, InterruptedException {
+        try {
+            loop.follow();
+        } catch (MigrationException e) {
+            String reason = String.valueOf(e.getMessage());
+            if (scans || !reason.contains("PSYNC") || !reason.contains("--scan")) {
+                throw e;
+            }
+            output.println("Redis does not permit PSYNC, so the migration continues as with --scan");
+            scans = true;
+            loop.reopen();
+            loop.follow();
+        }
+    }
+
+    private int serve(String request, StateFolder state, KeyFilter filter, FollowerLoop loop, Consumer<String> client) {
+        Consumer<String> out = client.andThen(output::println);
+        List<String> words = Splitter.on(' ').splitToList(request);
+        boolean isCutOver = words.getFirst().equals(CUT_OVER);
+        String failed = isCutOver ? "cut-over failed: " : "verification failed: ";
+        try (MigrationSide redis = new MigrationSide("Redis", new RedisDataset(source, filter), RespMetadata.of(source));
+                MigrationSide murmur = new MigrationSide(
+                        "Murmur", new MurmurDataset(target, filter, state.create(Subfolder.TEMP)), RespMetadata.of(target))) {
+            MigrationSide origin = settings.isReverse() ? murmur : redis;
+            MigrationSide replica = settings.isReverse() ? redis : murmur;
+            if (loop.progress().phase() != Progress.Phase.FOLLOWING) {
+                out.accept("waiting for the full copy");
+            }
+            if (!isCutOver) {
+                return new Verifier(origin, replica, loop, out).verify() ? 0 : 1;
+            }
+            CutOver cutOver = new CutOver(loop, origin, replica, isDone -> record(state, isDone), state.create(Subfolder.TEMP), out);
+            if (settings.isReverse()) {
+                cutOver.withoutPause(Duration.parse(words.get(1)));
+                out.accept("clients may switch now; Redis has all of Murmur's changes");
+            } else {
+                pauseSource(cutOver, Duration.parse(words.get(1)), Duration.parse(words.get(2)), out);
+            }
+            return 0;
+        } catch (IOException | RuntimeException e) {
+            out.accept(failed + Objects.requireNonNullElse(e.getMessage(), e.toString()));
+        } catch (InterruptedException e) {
+            out.accept(failed + "it was interrupted");
+        }
+        return 1;
+    }
+
+    private void record(StateFolder state, boolean isCutOver) throws IOException, InterruptedException {
+        if (settings.isReverse()) {
+            state.record(isCutOver ? Stage.RETURNED : Stage.REVERSE);
+            return;
+        }
+        if (isCutOver) {
+            state.create(Subfolder.REVERSE);
+        }
+        state.record(isCutOver ? Stage.CUT_OVER : Stage.FORWARD);
+    }
+
+    private void pauseSource(CutOver cutOver, Duration maxPause, Duration keepPaused, Consumer<String> out)
+            throws IOException, InterruptedException {
+        Duration paused = cutOver.withPause(new MasterPause(source), maxPause, keepPaused);
+        out.accept("clients may switch now; writes have been paused for " + paused.toMillis() + " ms");
+        out.accept("Redis stays paused until " + Instant.now().plus(keepPaused).truncatedTo(ChronoUnit.SECONDS)
+                + ", unless it restarts or fails over. To stay on Redis instead, run CLIENT UNPAUSE on each master");
+        out.accept("once all clients have switched, the same URL with --reverse keeps Redis up to date");
+    }
+
+    /** Pauses the masters of Redis, and fails if one of them was replaced by a server that was not paused. */
+    private static final class MasterPause implements CutOver.Pause {
+        private final RedisSource source;
+        private @Nullable List<HostAndPort> pausedMasters;
+
+        MasterPause(RedisSource source) {
+            this.source = source;
+        }
+
+        @Override
+        public void pause(Duration time) throws IOException {
+            if (pausedMasters == null) {
+                pausedMasters = masters();
+            }
+            new SourcePause(source).pause(time);
+            if (!masters().equals(pausedMasters)) {
+                throw new IOException("a master of Redis has changed during the pause; try again");
+            }
+        }
+
+        private List<HostAndPort> masters() throws IOException {
+            return source.shards().stream().map(RedisSource.Shard::master).toList();
+        }
+
+        @Override
+        public void resume() throws IOException {
+            new SourcePause(source).resume();
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.murmur.migration.check;
+
+import java.util.List;
+
+/**
+ * What a cluster's HTTP API reports about it.
+ *
+ * @param id distinguishes it from other clusters with the same name
+ * @param routesByPrefix the setting {@code resp.cache-by-prefix}
+ */
+public record TargetCluster(String id, boolean routesByPrefix, List<NodeResources> nodes) {
+    /**
+     * The resources of a member.
+     *
+     * @param share its fraction of the replicas in its region, from 0 to 1
+     * @param freeDiskBytes negative if unknown
+     * @param heapBytes the maximum heap size; negative if unknown
+     */
+    public record NodeResources(String name, double share, long freeDiskBytes, long heapBytes) {}
+}

@@ -1,0 +1,35 @@
+package io.murmur.migration.progress;
+
+import java.io.PrintWriter;
+
+/** Prints messages and the progress line. In a terminal, each progress line replaces the previous one. Thread-safe. */
+public final class MigrationOutput {
+    private static final String ERASE_LINE = "\r\033[2K";
+
+    /** Turns line wrapping off for one line, because only the last row of a wrapped line could be erased. */
+    private static final String WITHOUT_WRAPPING = "\033[?7l%s\033[?7h";
+
+    private final PrintWriter out;
+    private final boolean isTerminal;
+
+    public MigrationOutput(PrintWriter out, boolean isTerminal) {
+        this.out = out;
+        this.isTerminal = isTerminal;
+    }
+
+    /** Prints a message. */
+    public synchronized void println(String line) {
+        out.println(isTerminal ? ERASE_LINE + line : line);
+        out.flush();
+    }
+
+    /** Prints the progress line in a terminal, and otherwise only if {@code isLogged} is set. */
+    synchronized void progress(String line, boolean isLogged) {
+        if (isTerminal) {
+            out.print(ERASE_LINE + WITHOUT_WRAPPING.formatted(line));
+            out.flush();
+        } else if (isLogged) {
+            println(line);
+        }
+    }
+}
