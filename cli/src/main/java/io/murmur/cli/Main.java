@@ -3,6 +3,7 @@ package io.murmur.cli;
 import io.murmur.cli.admin.AbortCommand;
 import io.murmur.cli.admin.BackupCommand;
 import io.murmur.cli.admin.CacheCommand;
+import io.murmur.cli.admin.ExportCommand;
 import io.murmur.cli.admin.ImportCommand;
 import io.murmur.cli.admin.LeaveCommand;
 import io.murmur.cli.admin.MigrateCommand;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Command;
             BackupCommand.class,
             MigrateCommand.class,
             ImportCommand.class,
+            ExportCommand.class,
             LeaveCommand.class,
             RemoveCommand.class,
             ReplaceCommand.class,

@@ -12,6 +12,7 @@ import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +99,21 @@ class OldBackupsTest {
         assertThat(keys("cleared-later")).containsExactly("after");
         assertThat(keys("java")).as("tagged entries are omitted").doesNotContain("tagged", "later-tagged");
         assertCachedMiss("later-miss");
+    }
+
+    @Test
+    void exportsBackup() throws Exception {
+        unzip("5568a1d6");
+        String file = folder.resolve("dump.rdb").toString();
+
+        murmur("export", file, "--from=" + backup(), "--for=redis", "--skip-keys=expiring-set");
+        murmur("import", file, http());
+
+        assertLargeCollections(100, true);
+        assertThat(redis("MGET string deleted expired")).isEqualTo("[value, nil, nil]");
+        assertThat(Files.readString(Path.of(file), StandardCharsets.ISO_8859_1)).contains("#!lua name=lib");
+        assertThat(redis("KEYS *")).as("no internal record is visible").matches("[\\[\\], {}a-z0-9-]+");
+        assertThat(cache("default.db3").get("string")).contains("in-database-3");
     }
 
     /** Checks the entries that did not change after the backup. */

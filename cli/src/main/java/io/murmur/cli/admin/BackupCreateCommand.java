@@ -1,31 +1,11 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.murmur.cli.admin.ClusterSnapshots.Snapshot;
-import io.murmur.cli.backup.Backup;
-import io.murmur.cli.backup.BackupOwners;
-import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
-import io.murmur.migration.progress.ByteSizes;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
-import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Implements {@code murmur backup create}: snapshots all nodes and downloads their SSTables. */
 @Command(
@@ -44,26 +24,14 @@ import picocli.CommandLine.ParameterException;
         })
 final class BackupCreateCommand extends Subcommand {
 
-    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(20);
-
     @Mixin
     private BackupFolderParameter folder = new BackupFolderParameter();
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
-    @Option(
-            names = "--grace",
-            paramLabel = "MILLIS",
-            defaultValue = "2000",
-            description = "skip a node that responds more than MILLIS after the others, if the backup is complete"
-                    + " without it. With 2500 or more, a hung node may fail the backup (default:"
-                    + " ${DEFAULT-VALUE})")
-    private long graceMillis;
-
-    private final Duration cleanupDelay;
-    private long lastKeepAliveNanos = System.nanoTime();
-    private long fetchedBytes;
+    @Mixin
+    private BackupCreator creator;
 
     BackupCreateCommand() {
         this(Cleanup.MIN_DELAY);
@@ -71,136 +39,12 @@ final class BackupCreateCommand extends Subcommand {
 
     /** Creates a command for nodes that keep their data for {@code cleanupDelay} after a ring change. */
     BackupCreateCommand(Duration cleanupDelay) {
-        this.cleanupDelay = cleanupDelay;
+        this.creator = new BackupCreator(cleanupDelay);
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (graceMillis < 1) {
-            throw new ParameterException(command(), "--grace must be at least 1 ms, not " + graceMillis);
-        }
-        PrintWriter out = out();
-        BackupRepository backups = folder.open();
-        Instant startTime = Instant.now();
-        String name = Backup.nameAt(startTime);
-        ClusterStatus cluster = node.cluster();
-        // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
-        JsonNode ring = node.ring();
-        ArrayNode caches = (ArrayNode) node.caches().path("caches");
-        int version = ring.path("clusterVersion").asInt();
-        if (!ClusterVersion.SUPPORTED.contains(version)) {
-            throw new IOException(ClusterVersion.unsupported("the cluster", version, ClusterVersion.SUPPORTED));
-        }
-        BackupOwners owners = BackupOwners.ofRing(ring);
-        Function<Set<String>, Optional<String>> incompleteCache =
-                unavailable -> findCacheWithTooFewReplicas(owners, caches, cluster, unavailable);
-        try (ClusterSnapshots snapshots = new ClusterSnapshots(
-                node,
-                Duration.ofMillis(graceMillis),
-                unavailable -> incompleteCache.apply(unavailable).isEmpty())) {
-            Queue<Snapshot> unfetched = new ArrayDeque<>(snapshots.create(cluster));
-            Duration snapshotDuration = Duration.between(startTime, Instant.now());
-            // A former replica may have removed data before its snapshot. The owners alone do not show that, because
-            // they stay the same when the replication factor of a cache is lowered.
-            if (snapshotDuration.compareTo(cleanupDelay) >= 0
-                    && !ring.path("epoch").equals(node.ring().path("epoch"))) {
-                throw new IOException("backup failed: the ring changed while the snapshots were taken; run it again");
-            }
-            List<SavedFile> files = new ArrayList<>();
-            int nodes = 0;
-            while (!unfetched.isEmpty()
-                    && incompleteCache.apply(snapshots.missing().keySet()).isEmpty()) {
-                nodes += fetchNext(backups, snapshots, unfetched, files) ? 1 : 0;
-            }
-            Optional<String> cache = incompleteCache.apply(snapshots.missing().keySet());
-            if (cache.isPresent()) {
-                throw new IOException("backup failed: some keys of cache '" + cache.get()
-                        + "' have too many unavailable replicas: " + snapshots.missing());
-            }
-            snapshots.missing().forEach((member, why) -> out.println("skipped node " + member + ": " + why));
-            Backup backup = new Backup(name, cluster.cluster(), version, files, caches, owners, snapshotDuration);
-            backups.write(backup);
-            out.println(name + ": " + nodes + " nodes, " + ByteSizes.format(backup.bytes()) + ", of which "
-                    + ByteSizes.format(fetchedBytes) + " were fetched; transactions were paused for "
-                    + snapshots.pause().toMillis() + " ms");
-        }
-        out.flush();
+        creator.create(node, folder.open(), command());
         return 0;
-    }
-
-    /** Returns a cache in which a QUORUM write might exist only on the missing nodes, if there is one. */
-    private static Optional<String> findCacheWithTooFewReplicas(
-            BackupOwners owners, JsonNode caches, ClusterStatus cluster, Set<String> missing) {
-        List<String> unavailable = cluster.nodes().stream()
-                .filter(line -> missing.contains(line.name()))
-                .map(ClusterStatus.NodeStatus::id)
-                .toList();
-        for (JsonNode cache : caches) {
-            if (owners.isMajorityMissing(unavailable, cache.path("replicas").asInt())) {
-                return Optional.of(cache.path("name").asText());
-            }
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * Downloads the next snapshot and adds its files to {@code files}. Returns false and adds nothing if the node fails
-     * to deliver them all.
-     */
-    private boolean fetchNext(
-            BackupRepository backups, ClusterSnapshots snapshots, Queue<Snapshot> unfetched, List<SavedFile> files)
-            throws IOException, InterruptedException {
-        Snapshot snapshot = unfetched.element();
-        List<SavedFile> fetched = new ArrayList<>();
-        try {
-            for (JsonNode line : snapshot.response().path("files")) {
-                keepAlive(snapshots, unfetched);
-                if (!snapshots.isIncluded(snapshot)) {
-                    return false;
-                }
-                String name = line.path("name").asText();
-                int checksum = (int) line.path("crc32c").asLong();
-                String storedName = Backup.nameOf(snapshot.member().id(), checksum, name);
-                SavedFile file = new SavedFile(storedName, line.path("bytes").asLong(), checksum);
-                fetchedBytes += backups.fetch(file, from -> {
-                    keepAlive(snapshots, unfetched);
-                    return node.readSnapshotChunk(snapshot.address(), snapshot.id(), name, from);
-                });
-                fetched.add(file);
-            }
-        } catch (BackupRepository.SourceFailure e) {
-            snapshots.exclude(snapshot.member(), e);
-        } finally {
-            unfetched.remove();
-        }
-        if (snapshots.isIncluded(snapshot)) {
-            files.addAll(fetched);
-        }
-        return snapshots.isIncluded(snapshot);
-    }
-
-    /**
-     * Sends keep-alive requests for pending snapshots. A node releases a snapshot after 2 minutes without a request.
-     */
-    private void keepAlive(ClusterSnapshots snapshots, Queue<Snapshot> unfetched) throws InterruptedException {
-        long now = System.nanoTime();
-        if (now - lastKeepAliveNanos < KEEP_ALIVE_INTERVAL.toNanos()) {
-            return;
-        }
-        lastKeepAliveNanos = now;
-        for (Snapshot snapshot : unfetched) {
-            JsonNode file = snapshot.response().path("files").path(0);
-            if (snapshots.isIncluded(snapshot) && !file.isMissingNode()) {
-                try {
-                    node.readSnapshotChunk(
-                            snapshot.address(),
-                            snapshot.id(),
-                            file.path("name").asText(),
-                            file.path("bytes").asLong());
-                } catch (IOException e) {
-                    snapshots.exclude(snapshot.member(), e);
-                }
-            }
-        }
     }
 }

@@ -14,7 +14,6 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.TagGeneration;
-import io.murmur.model.TagRecord;
 import io.murmur.model.ring.Caches;
 import io.murmur.quorum.call.TagEnvelope;
 import java.io.IOException;
@@ -116,7 +115,7 @@ final class BackupRestoreCommand extends Subcommand {
                         if (value.expiresAtMillis() == Cell.NEVER) {
                             writer.writeScript(key, value.bytes());
                         }
-                    } else if (areValid(tags, key.cache(), cells)) {
+                    } else if (areTagsValid(key, value, cells)) {
                         writer.write(
                                 key.cache(),
                                 key.bytes(),
@@ -165,13 +164,8 @@ final class BackupRestoreCommand extends Subcommand {
     }
 
     /** Returns whether all tags are known to be valid. The change archive does not record invalidations. */
-    private boolean areValid(List<TagGeneration> tags, String cacheName, BackupCells backup) throws IOException {
-        for (TagGeneration tag : tags) {
-            if (targetTime != null || !TagRecord.matches(backup.get(TagRecord.key(cacheName, tag.tag())), tag)) {
-                return false;
-            }
-        }
-        return true;
+    private boolean areTagsValid(Key key, Cell.Live value, BackupCells backup) throws IOException {
+        return targetTime == null ? backup.hasValidTags(key.cache(), value) : !TagEnvelope.isEnvelope(value);
     }
 
     private boolean isWanted(String cacheName) {

@@ -1,7 +1,5 @@
 package io.murmur.cli.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.data.DatabaseKey;
@@ -56,11 +54,8 @@ public final class ImportCommand extends Subcommand {
                     + " databases 0 to 15, each into the same database of --cache)")
     private @Nullable Long database;
 
-    @Option(
-            names = "--skip-keys",
-            paramLabel = "GLOB",
-            description = "do not import the keys that match this pattern, as in KEYS; may be repeated")
-    private List<String> skippedPatterns = new ArrayList<>();
+    @Mixin
+    private SkippedKeysOption skippedKeys = new SkippedKeysOption();
 
     @Option(
             names = "--temp-folder",
@@ -77,7 +72,7 @@ public final class ImportCommand extends Subcommand {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
             throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
-        Selection selection = new Selection(filter());
+        Selection selection = new Selection(skippedKeys.filter(command()));
         node.cache(cache);
         check(selection.filter);
         long written;
@@ -87,15 +82,6 @@ public final class ImportCommand extends Subcommand {
         }
         selection.print(written);
         return 0;
-    }
-
-    private KeyFilter filter() {
-        try {
-            return new KeyFilter(
-                    skippedPatterns.stream().map(glob -> glob.getBytes(UTF_8)).toList(), Set.of());
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command(), "--skip-keys: " + e.getMessage(), e);
-        }
     }
 
     /**

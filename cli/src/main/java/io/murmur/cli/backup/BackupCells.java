@@ -1,10 +1,14 @@
 package io.murmur.cli.backup;
 
+import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.migration.load.SavedPages;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TagGeneration;
+import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.transaction.BackupValueResolver;
 import io.murmur.storage.BackupSsTables;
 import java.io.IOException;
@@ -39,15 +43,32 @@ public final class BackupCells implements BackupValueResolver.Cells {
 
     /** Visits each key that has a value, even an expired one. A locked key has the value that its transaction left. */
     public void forEach(Visitor visitor) throws IOException, InterruptedException {
-        tables.forEach(entry -> {
-            Cell cell = translate(entry.cell());
-            Cell.Live value = isLegacy && cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK
-                    ? LegacyFormat.resolveLock(entry.key(), live, this)
-                    : BackupValueResolver.of(cell, this);
-            if (value != null) {
-                visitor.visit(isLegacy ? LegacyFormat.key(entry.key()) : entry.key(), (Cell.Live) translate(value));
+        tables.forEach(entry -> visit(entry, visitor));
+    }
+
+    /** Like {@link #forEach}, for one cache. */
+    void forEachIn(String cache, Visitor visitor) throws IOException, InterruptedException {
+        tables.forEachIn(cache, entry -> visit(entry, visitor));
+    }
+
+    private void visit(KeyedCell entry, Visitor visitor) throws IOException, InterruptedException {
+        Cell cell = translate(entry.cell());
+        Cell.Live value = isLegacy && cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK
+                ? LegacyFormat.resolveLock(entry.key(), live, this)
+                : BackupValueResolver.of(cell, this);
+        if (value != null) {
+            visitor.visit(isLegacy ? LegacyFormat.key(entry.key()) : entry.key(), (Cell.Live) translate(value));
+        }
+    }
+
+    /** Returns whether none of a value's tags had been invalidated at the time of the backup. */
+    public boolean hasValidTags(String cache, Cell.Live value) throws IOException {
+        for (TagGeneration tag : TagEnvelope.tags(value)) {
+            if (!TagRecord.matches(get(TagRecord.key(cache, tag.tag())), tag)) {
+                return false;
             }
-        });
+        }
+        return true;
     }
 
     private Cell translate(Cell cell) {

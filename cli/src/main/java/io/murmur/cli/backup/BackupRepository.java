@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.CountingOutputStream;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.VersionRange;
-import io.murmur.node.snapshot.Snapshots;
 import io.murmur.storage.BackupSsTables;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.sstable.SavedFile;
@@ -317,10 +316,8 @@ public final class BackupRepository {
      * @throws IOException if files are damaged or missing; the callback is not run in that case
      */
     public void read(Backup backup, Path temporary, SsTableConsumer consumer) throws IOException, InterruptedException {
-        Path stagingDirectory = Files.createTempDirectory(temporary, "murmur-backup-");
-        Thread onExit = new Thread(() -> Snapshots.deleteRecursively(stagingDirectory));
-        Runtime.getRuntime().addShutdownHook(onExit);
-        try {
+        try (TempFolder staging = new TempFolder(temporary, "murmur-backup-")) {
+            Path stagingDirectory = staging.path();
             Files.createDirectories(
                     stagingDirectory.resolve(BackupSsTables.name(1, true)).getParent());
             List<String> damaged = new ArrayList<>();
@@ -331,7 +328,7 @@ public final class BackupRepository {
                 }
             }
             if (!damaged.isEmpty()) {
-                throw new IOException("nothing was restored: " + damaged + " are damaged or missing; " + REMEDY);
+                throw new IOException("nothing was restored or exported: " + damaged + " are damaged or missing; " + REMEDY);
             }
             try (FileDisk disk = FileDisk.open(stagingDirectory);
                     BackupSsTables opened = BackupSsTables.open(
@@ -339,9 +336,6 @@ public final class BackupRepository {
                             (number, key) -> backup.isFromReplica(backup.files().get(2 * (int) (number - 1)), key))) {
                 consumer.accept(opened);
             }
-        } finally {
-            Snapshots.deleteRecursively(stagingDirectory);
-            Runtime.getRuntime().removeShutdownHook(onExit);
         }
     }
 

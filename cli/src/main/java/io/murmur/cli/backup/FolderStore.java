@@ -143,7 +143,7 @@ final class FolderStore implements BackupStore {
         return folder;
     }
 
-    private static void syncDirectory(Path folder) throws IOException {
+    static void syncDirectory(Path folder) throws IOException {
         try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }

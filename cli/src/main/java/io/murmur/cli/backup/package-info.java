@@ -7,6 +7,7 @@
  *       {@link io.murmur.cli.backup.FolderStore} and {@link io.murmur.cli.backup.BucketStore}.
  *   <li>{@link io.murmur.cli.backup.ChangeArchive}: the changes between backups, in
  *       {@link io.murmur.cli.backup.ChangeSegment}s that a {@link io.murmur.cli.backup.ChangeArchiver} writes.
+ *   <li>{@link io.murmur.cli.backup.RdbExporter}: converts a backup to an RDB file.
  * </ul>
  */
 @NullMarked

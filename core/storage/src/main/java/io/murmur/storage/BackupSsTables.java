@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.sstable.MergingIterator;
 import io.murmur.storage.sstable.SsTable;
@@ -16,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,11 +80,24 @@ public final class BackupSsTables implements AutoCloseable {
 
     /** Visits all entries in key order, including tombstones and expired values. */
     public void forEach(EntryVisitor forEach) throws IOException, InterruptedException {
+        forEach(table -> table.iterateFrom(SsTableKey.startOf(0), true), forEach);
+    }
+
+    /** Like {@link #forEach(EntryVisitor)}, for one cache. Seeks past the entries of other caches. */
+    public void forEachIn(String cache, EntryVisitor forEach) throws IOException, InterruptedException {
+        forEach(
+                table -> Iterators.filter(
+                        table.iterateCache(cache, SlotSet.ALL, SsTableKey.startOf(0)),
+                        entry -> entry.key().cache().equals(cache)),
+                forEach);
+    }
+
+    private void forEach(Function<SsTable, Iterator<SsTable.LazyEntry>> entries, EntryVisitor forEach)
+            throws IOException, InterruptedException {
         try {
             MergingIterator merged = new MergingIterator(tables.stream()
-                    .<Iterator<SsTable.LazyEntry>>map(table -> Iterators.filter(
-                            table.iterateFrom(SsTableKey.startOf(0), true),
-                            entry -> ownership.owns(table.number(), entry.key())))
+                    .<Iterator<SsTable.LazyEntry>>map(table ->
+                            Iterators.filter(entries.apply(table), entry -> ownership.owns(table.number(), entry.key())))
                     .toList());
             while (merged.hasNext()) {
                 KeyedCell entry = merged.next();

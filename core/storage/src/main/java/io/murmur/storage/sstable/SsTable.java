@@ -261,7 +261,7 @@ public final class SsTable {
     }
 
     /** Iterates over a cache's entries in some slots, after an encoded key; see {@link CacheIterator}. */
-    Iterator<LazyEntry> iterateCache(String cache, SlotSet slots, byte[] after) {
+    public Iterator<LazyEntry> iterateCache(String cache, SlotSet slots, byte[] after) {
         boolean hasCache = stats.caches().summaries().stream()
                 .anyMatch(summary -> summary.cache().equals(cache));
         return hasCache ? new CacheIterator(this, cache, slots, after) : Collections.emptyIterator();

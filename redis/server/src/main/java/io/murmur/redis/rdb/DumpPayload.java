@@ -3,16 +3,15 @@ package io.murmur.redis.rdb;
 import static io.murmur.redis.rdb.DumpException.check;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /** Reads and writes DUMP payloads, which consist of a type byte, the value, the RDB version and a checksum. */
 public final class DumpPayload {
 
-    static final int VERSION_BYTES = 2;
+    private static final int VERSION_BYTES = 2;
     private static final int FOOTER_BYTES = VERSION_BYTES + Long.BYTES;
-
-    /** The RDB version of Redis 5, which all later Redis and Valkey releases can read. */
-    private static final int BASE_VERSION = 9;
 
     private DumpPayload() {}
 
@@ -75,7 +74,7 @@ public final class DumpPayload {
 
     /** Encodes a value for the newest Redis. Servers without field or member expiry reject a payload that uses it. */
     public static byte[] write(RedisValue value) {
-        return encode(value, RdbDialect.REDIS_8_12);
+        return encode(out -> new ValueWriter(out, RdbDialect.REDIS_8_12, null).write(value));
     }
 
     /**
@@ -84,41 +83,36 @@ public final class DumpPayload {
      * @throws DumpException if those servers cannot store the value
      */
     public static byte[] write(RedisValue value, RdbDialect dialect) throws DumpException {
-        if (hasExpiringFields(value) && !dialect.hasFieldExpiry()) {
-            throw new DumpException("a hash whose fields expire, which " + dialect.servers() + " cannot store");
+        try {
+            return encode(out -> new ValueWriter(out, dialect, null).write(value));
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof DumpException unsupported) {
+                throw unsupported;
+            }
+            throw e;
         }
-        if (hasExpiringMembers(value) && !dialect.hasMemberExpiry()) {
-            throw new DumpException("a set whose members expire, which " + dialect.servers() + " cannot store");
-        }
-        return encode(value, dialect);
     }
 
-    private static byte[] encode(RedisValue value, RdbDialect dialect) {
-        ValueWriter out = new ValueWriter(dialect);
-        out.write(value);
-        return out.finish(version(value, dialect));
+    /** Writes the part of a payload that precedes the footer. */
+    interface Content {
+        void writeTo(RdbWriter out) throws IOException;
     }
 
-    /** Returns the oldest RDB version that can represent the value. */
-    private static int version(RedisValue value, RdbDialect dialect) {
-        if (hasExpiringFields(value)) {
-            return (dialect == RdbDialect.VALKEY_9 ? dialect : RdbDialect.REDIS_7_4).version();
+    /**
+     * Returns the content, followed by the oldest RDB version that can represent it and the checksum.
+     *
+     * @throws UncheckedIOException if the content throws an exception
+     */
+    static byte[] encode(Content content) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        RdbWriter out = new RdbWriter(bytes);
+        try {
+            content.writeTo(out);
+            out.writeNumber(out.version(), VERSION_BYTES);
+            out.writeNumber(Crc64.of(bytes.toByteArray(), bytes.size()), Long.BYTES);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        if (hasExpiringMembers(value)) {
-            return dialect.version();
-        }
-        return value instanceof RedisValue.Stream
-                ? Math.min(dialect.version(), RdbDialect.REDIS_7_2.version())
-                : BASE_VERSION;
-    }
-
-    private static boolean hasExpiringFields(RedisValue value) {
-        return value instanceof RedisValue.Fields hash
-                && hash.fields().stream().anyMatch(field -> field.expiresAtMillis() != RedisValue.Field.NEVER);
-    }
-
-    private static boolean hasExpiringMembers(RedisValue value) {
-        return value instanceof RedisValue.Members set
-                && set.members().stream().anyMatch(member -> member.expiresAtMillis() != RedisValue.Field.NEVER);
+        return bytes.toByteArray();
     }
 }

@@ -37,8 +37,11 @@ public final class LibraryPayload {
 
     /** Encodes the source code of libraries as a payload. */
     public static byte[] write(List<byte[]> sources) {
-        ValueWriter out = new ValueWriter(RdbDialect.REDIS_7_0);
-        sources.forEach(out::writeLibrary);
-        return out.finish(RdbDialect.REDIS_7_0.version());
+        return DumpPayload.encode(out -> {
+            out.require(RdbDialect.REDIS_7_0);
+            for (byte[] code : sources) {
+                out.writeLibrary(code);
+            }
+        });
     }
 }

@@ -30,10 +30,10 @@ public final class RdbFile {
     private static final int FREQUENCY = 0xF9;
     private static final int FIELD = 0xFA;
     private static final int SIZES = 0xFB;
-    private static final int EXPIRES_AT_MILLIS = 0xFC;
+    static final int EXPIRES_AT_MILLIS = 0xFC;
     private static final int EXPIRES_AT_SECOND = 0xFD;
-    private static final int DATABASE = 0xFE;
-    private static final int END = 0xFF;
+    static final int DATABASE = 0xFE;
+    static final int END = 0xFF;
 
     /** Marks a key as exempt from eviction, since Redis 8.12. */
     private static final int BLESSED = 0xF1;

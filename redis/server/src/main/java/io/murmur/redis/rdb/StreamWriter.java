@@ -1,49 +1,71 @@
 package io.murmur.redis.rdb;
 
-import com.google.common.collect.Lists;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
+import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
+import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /** Encodes a stream in the format of Redis 7.0 or 7.2, which {@link StreamReader} describes. */
 final class StreamWriter {
 
+    /** A node ends when it reaches this number of entries or {@link #NODE_BYTES}, which are Redis' defaults. */
     private static final int NODE_ENTRIES = 100;
+
+    private static final int NODE_BYTES = 4096;
 
     /** The elements that precede an entry's fields: the flags, the two parts of the ID and the number of fields. */
     private static final int ENTRY_HEADER_ELEMENTS = 4;
 
-    private final ValueWriter out;
+    private final RdbWriter out;
     private final boolean hasActiveTimes;
 
-    StreamWriter(ValueWriter out, boolean hasActiveTimes) {
+    StreamWriter(RdbWriter out, boolean hasActiveTimes) {
         this.out = out;
         this.hasActiveTimes = hasActiveTimes;
     }
 
-    /** Writes the type byte and the stream. */
-    void write(RedisValue.Stream stream) {
-        List<StreamEntry> entries = stream.entries();
-        List<List<StreamEntry>> nodes = Lists.partition(entries, NODE_ENTRIES);
-        out.writeNumber(hasActiveTimes ? RdbType.STREAM_3 : RdbType.STREAM_2, 1);
-        out.writeLength(nodes.size());
-        nodes.forEach(this::writeNode);
+    /** Writes the stream, after its type byte. */
+    void write(Collection<StreamEntry> entries, StreamHistory history, List<GroupSource> groups) throws IOException {
+        long nodeCount = 0;
+        for (Iterator<StreamEntry> rest = entries.iterator(); rest.hasNext(); nodeCount++) {
+            nextNode(rest);
+        }
+        out.writeLength(nodeCount);
+        PeekingIterator<StreamEntry> rest = Iterators.peekingIterator(entries.iterator());
+        StreamId oldestId = rest.hasNext() ? rest.peek().id() : StreamId.MIN;
+        while (rest.hasNext()) {
+            writeNode(nextNode(rest));
+        }
         out.writeLength(entries.size());
-        writeId(stream.history().lastId());
-        writeId(entries.isEmpty() ? StreamId.MIN : entries.getFirst().id());
-        writeId(stream.history().maxDeletedId());
-        out.writeLength(stream.history().entriesAdded());
-        out.writeLength(stream.groups().size());
-        stream.groups().forEach(this::writeGroup);
+        writeId(history.lastId());
+        writeId(oldestId);
+        writeId(history.maxDeletedId());
+        out.writeLength(history.entriesAdded());
+        out.writeLength(groups.size());
+        for (GroupSource group : groups) {
+            writeGroup(group);
+        }
     }
 
-    private void writeNode(List<StreamEntry> entries) {
+    private static List<StreamEntry> nextNode(Iterator<StreamEntry> entries) {
+        List<StreamEntry> node = new ArrayList<>();
+        long bytes = 0;
+        while (entries.hasNext() && node.size() < NODE_ENTRIES && bytes < NODE_BYTES) {
+            node.add(entries.next());
+            bytes += StreamEntry.bytesOf(node.getLast().fields());
+        }
+        return node;
+    }
+
+    private void writeNode(List<StreamEntry> entries) throws IOException {
         StreamId base = entries.getFirst().id();
         List<byte[]> firstFields = entries.getFirst().fields();
         ListpackWriter node = new ListpackWriter();
@@ -66,19 +88,15 @@ final class StreamWriter {
         out.writeString(node.finish());
     }
 
-    private void writeGroup(RedisValue.Group group) {
+    private void writeGroup(GroupSource group) throws IOException {
         out.writeString(group.name());
         writeId(group.lastDelivered());
         out.writeLength(group.entriesRead());
-        Map<byte[], List<StreamId>> idsByOwner = new TreeMap<>(Arrays::compare);
         out.writeLength(group.pending().size());
         for (PendingEntry entry : group.pending()) {
             out.writeRaw(entry.id().bytes());
             out.writeNumber(entry.deliveredMillis(), Long.BYTES);
             out.writeLength(entry.deliveryCount());
-            idsByOwner
-                    .computeIfAbsent(entry.consumer(), absent -> new ArrayList<>())
-                    .add(entry.id());
         }
         out.writeLength(group.consumers().size());
         for (GroupConsumer consumer : group.consumers()) {
@@ -87,13 +105,15 @@ final class StreamWriter {
             if (hasActiveTimes) {
                 out.writeNumber(consumer.activeMillis(), Long.BYTES);
             }
-            List<StreamId> ids = idsByOwner.getOrDefault(consumer.name(), List.of());
+            Collection<StreamId> ids = group.pendingIds().apply(consumer.name());
             out.writeLength(ids.size());
-            ids.forEach(id -> out.writeRaw(id.bytes()));
+            for (StreamId id : ids) {
+                out.writeRaw(id.bytes());
+            }
         }
     }
 
-    private void writeId(StreamId id) {
+    private void writeId(StreamId id) throws IOException {
         out.writeLength(id.millis());
         out.writeLength(id.sequence());
     }

@@ -1,145 +1,184 @@
 package io.murmur.redis.rdb;
 
+import io.murmur.datatypes.stream.StreamEntry;
+import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.redis.rdb.RedisValue.Field;
 import io.murmur.redis.rdb.RedisValue.Member;
 import io.murmur.redis.rdb.RedisValue.ScoredMember;
-import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** Writes RDB values in the non-compact encodings of Redis 4, or in newer ones for streams and expiring elements. */
-final class ValueWriter {
+/**
+ * Writes one RDB value in the non-compact encodings of Redis 4, or in newer ones for streams and expiring elements. It
+ * retains no elements, so a collection may load them on demand, but it may iterate twice. Not thread-safe.
+ */
+public final class ValueWriter {
 
-    private static final int LENGTH_OF_32_BITS = 0x80;
+    /** The latest expiry time of a hash field that Redis loads, which stores it in 48 bits. */
+    private static final long MAX_FIELD_EXPIRY_OF_REDIS = (1L << 48) - 1;
 
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final RdbWriter out;
     private final RdbDialect dialect;
+    private final byte @Nullable [] key;
 
-    ValueWriter(RdbDialect dialect) {
+    /** Creates a writer. In a file, the key follows the value's type byte. A payload has no key. */
+    ValueWriter(RdbWriter out, RdbDialect dialect, byte @Nullable [] key) {
+        this.out = out;
         this.dialect = dialect;
+        this.key = key;
     }
 
-    /** Appends the RDB version and checksum, and returns the complete payload. */
-    byte[] finish(int version) {
-        writeNumber(version, DumpPayload.VERSION_BYTES);
-        writeNumber(Crc64.of(out.toByteArray(), out.size()), Long.BYTES);
-        return out.toByteArray();
-    }
-
-    /** Writes the function opcode and a library's source code. */
-    void writeLibrary(byte[] code) {
-        out.write(RdbType.FUNCTIONS);
-        writeString(code);
-    }
-
-    /** Writes a type byte and the value. */
-    void write(RedisValue value) {
+    /**
+     * Writes a value that is in memory.
+     *
+     * @throws DumpException if the dialect cannot represent it
+     */
+    public void write(RedisValue value) throws IOException {
         switch (value) {
-            case RedisValue.Text text -> {
-                out.write(RdbType.STRING);
-                writeString(text.bytes());
-            }
-            case RedisValue.Elements list -> writeStrings(RdbType.LIST, list.elements());
+            case RedisValue.Text text -> writeString(text.bytes().length, List.of(text.bytes()));
+            case RedisValue.Elements list -> writeList(list.elements());
             case RedisValue.Members set -> writeSet(set.members());
-            case RedisValue.SortedMembers set -> {
-                out.write(RdbType.SORTED_SET);
-                writeLength(set.members().size());
-                for (ScoredMember each : set.members()) {
-                    writeString(each.member());
-                    writeNumber(Double.doubleToLongBits(each.score()), Long.BYTES);
-                }
-            }
-            case RedisValue.Stream stream -> new StreamWriter(this, dialect != RdbDialect.REDIS_7_0).write(stream);
+            case RedisValue.SortedMembers set -> writeSortedSet(set.members());
             case RedisValue.Fields hash -> writeHash(hash.fields());
+            case RedisValue.Stream stream ->
+                writeStream(
+                        stream.entries(),
+                        stream.history(),
+                        stream.groups().stream().map(GroupSource::of).toList());
         }
     }
 
-    private void writeStrings(int type, List<byte[]> strings) {
-        out.write(type);
-        writeLength(strings.size());
-        strings.forEach(this::writeString);
+    /** Writes a string whose chunks have {@code length} bytes in total. */
+    public void writeString(int length, Iterable<byte[]> chunks) throws IOException {
+        writeType(RdbType.STRING);
+        out.writeLength(length);
+        for (byte[] chunk : chunks) {
+            out.writeRaw(chunk);
+        }
     }
 
-    private void writeSet(List<Member> members) {
-        long earliest =
-                members.stream().mapToLong(Member::expiresAtMillis).min().orElse(Field.NEVER);
-        writeTimedType(earliest, RdbType.SET, RdbType.EXPIRING_SET);
-        writeLength(members.size());
+    public void writeList(Collection<byte[]> elements) throws IOException {
+        writeType(RdbType.LIST);
+        out.writeLength(elements.size());
+        for (byte[] element : elements) {
+            out.writeString(element);
+        }
+    }
+
+    public void writeSortedSet(Collection<ScoredMember> members) throws IOException {
+        writeType(RdbType.SORTED_SET);
+        out.writeLength(members.size());
+        for (ScoredMember each : members) {
+            out.writeString(each.member());
+            out.writeNumber(Double.doubleToLongBits(each.score()), Long.BYTES);
+        }
+    }
+
+    /**
+     * Writes a set.
+     *
+     * @throws DumpException if a member expires, and the dialect cannot represent that
+     */
+    public void writeSet(Collection<Member> members) throws IOException {
+        long earliest = expiryTimes(members, Member::expiresAtMillis).getMin();
+        if (earliest == Field.NEVER) {
+            writeType(RdbType.SET);
+        } else {
+            checkSupported(dialect.hasMemberExpiry(), "a set whose members expire");
+            out.require(RdbDialect.REDIS_8_12);
+            writeType(RdbType.EXPIRING_SET);
+            out.writeNumber(earliest, Long.BYTES);
+        }
+        out.writeLength(members.size());
         for (Member member : members) {
             writeTime(earliest, member.expiresAtMillis());
-            writeString(member.member());
+            out.writeString(member.member());
         }
     }
 
-    private void writeHash(List<Field> fields) {
-        long earliest = fields.stream().mapToLong(Field::expiresAtMillis).min().orElse(Field.NEVER);
-        if (earliest != Field.NEVER && dialect == RdbDialect.VALKEY_9) {
-            out.write(RdbType.EXPIRING_HASH_OF_VALKEY);
-            writeLength(fields.size());
-            for (Field field : fields) {
-                writeString(field.name());
-                writeString(field.value());
-                writeNumber(field.expiresAtMillis() == Field.NEVER ? -1 : field.expiresAtMillis(), Long.BYTES);
-            }
+    /**
+     * Writes a hash.
+     *
+     * @throws DumpException if a field expires, and the dialect cannot represent that
+     */
+    public void writeHash(Collection<Field> fields) throws IOException {
+        LongSummaryStatistics times = expiryTimes(fields, Field::expiresAtMillis);
+        long earliest = times.getMin();
+        if (earliest == Field.NEVER) {
+            writeType(RdbType.HASH);
+        } else if (dialect == RdbDialect.VALKEY_9) {
+            writeExpiringHashOfValkey(fields);
             return;
+        } else {
+            checkSupported(dialect.hasFieldExpiry(), "a hash whose fields expire");
+            checkSupported(
+                    dialect != RdbDialect.REDIS_7_4 || times.getMax() <= MAX_FIELD_EXPIRY_OF_REDIS,
+                    "a hash with a field that expires after the year 10889");
+            out.require(RdbDialect.REDIS_7_4);
+            writeType(RdbType.EXPIRING_HASH);
+            out.writeNumber(earliest, Long.BYTES);
         }
-        writeTimedType(earliest, RdbType.HASH, RdbType.EXPIRING_HASH);
-        writeLength(fields.size());
+        out.writeLength(fields.size());
         for (Field field : fields) {
             writeTime(earliest, field.expiresAtMillis());
-            writeString(field.name());
-            writeString(field.value());
+            out.writeString(field.name());
+            out.writeString(field.value());
         }
     }
 
-    /** Writes the type byte, followed by the earliest expiry time if any element expires. */
-    private void writeTimedType(long earliest, int plain, int expiring) {
-        if (earliest == Field.NEVER) {
-            out.write(plain);
-        } else {
-            out.write(expiring);
-            writeNumber(earliest, Long.BYTES);
+    private void writeExpiringHashOfValkey(Collection<Field> fields) throws IOException {
+        out.require(RdbDialect.VALKEY_9);
+        writeType(RdbType.EXPIRING_HASH_OF_VALKEY);
+        out.writeLength(fields.size());
+        for (Field field : fields) {
+            out.writeString(field.name());
+            out.writeString(field.value());
+            out.writeNumber(field.expiresAtMillis() == Field.NEVER ? -1 : field.expiresAtMillis(), Long.BYTES);
         }
+    }
+
+    /** Writes a stream, whose entries are in the order of their IDs. */
+    public void writeStream(Collection<StreamEntry> entries, StreamHistory history, List<GroupSource> groups)
+            throws IOException {
+        boolean hasActiveTimes = dialect != RdbDialect.REDIS_7_0
+                && groups.stream().anyMatch(group -> !group.consumers().isEmpty());
+        out.require(hasActiveTimes ? RdbDialect.REDIS_7_2 : RdbDialect.REDIS_7_0);
+        writeType(hasActiveTimes ? RdbType.STREAM_3 : RdbType.STREAM_2);
+        new StreamWriter(out, hasActiveTimes).write(entries, history, groups);
+    }
+
+    private void writeType(int type) throws IOException {
+        out.writeByte(type);
+        if (key != null) {
+            out.writeString(key);
+        }
+    }
+
+    private void checkSupported(boolean isSupported, String value) throws DumpException {
+        if (!isSupported) {
+            throw new DumpException(value + ", which " + dialect.servers() + " cannot store");
+        }
+    }
+
+    /** Summarizes the times of the elements that expire. The minimum is {@link Field#NEVER} if there are none. */
+    private static <T> LongSummaryStatistics expiryTimes(Collection<T> elements, ToLongFunction<T> expiresAtMillis) {
+        return elements.stream()
+                .mapToLong(expiresAtMillis)
+                .filter(millis -> millis != Field.NEVER)
+                .summaryStatistics();
     }
 
     /**
      * Writes a time as its offset from the earliest time plus 1, or 0 for no expiry. Writes nothing if no element
      * expires.
      */
-    private void writeTime(long earliest, long expiresAtMillis) {
+    private void writeTime(long earliest, long expiresAtMillis) throws IOException {
         if (earliest != Field.NEVER) {
-            writeLength(expiresAtMillis == Field.NEVER ? 0 : expiresAtMillis - earliest + 1);
-        }
-    }
-
-    void writeRaw(byte[] bytes) {
-        out.writeBytes(bytes);
-    }
-
-    void writeString(byte[] bytes) {
-        writeLength(bytes.length);
-        out.writeBytes(bytes);
-    }
-
-    /** Writes an unsigned number in the length encoding. */
-    void writeLength(long length) {
-        if (length >>> 6 == 0) {
-            out.write((int) length);
-        } else if (length >>> 14 == 0) {
-            out.write((1 << 6) | (int) (length >>> 8));
-            out.write((int) length);
-        } else {
-            boolean isShort = length >>> 32 == 0;
-            out.write(isShort ? LENGTH_OF_32_BITS : LENGTH_OF_32_BITS + 1);
-            for (int shift = isShort ? 24 : 56; shift >= 0; shift -= Byte.SIZE) {
-                out.write((int) (length >>> shift));
-            }
-        }
-    }
-
-    /** Writes a little-endian integer of the given size. */
-    void writeNumber(long number, int bytes) {
-        for (int i = 0; i < bytes; i++) {
-            out.write((int) (number >>> (i * Byte.SIZE)));
+            out.writeLength(expiresAtMillis == Field.NEVER ? 0 : expiresAtMillis - earliest + 1);
         }
     }
 }

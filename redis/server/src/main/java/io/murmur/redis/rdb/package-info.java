@@ -9,8 +9,8 @@
  *       {@link io.murmur.redis.rdb.RdbReader}, {@link io.murmur.redis.rdb.Listpack},
  *       {@link io.murmur.redis.rdb.Ziplist}, {@link io.murmur.redis.rdb.Zipmap} and
  *       {@link io.murmur.redis.rdb.Intset}.
- *   <li>{@link io.murmur.redis.rdb.ValueWriter} writes the plain encodings, which all versions of Redis and Valkey
- *       read.
+ *   <li>{@link io.murmur.redis.rdb.ValueWriter} writes the plain encodings of an
+ *       {@link io.murmur.redis.rdb.RdbDialect}, for payloads and for {@link io.murmur.redis.rdb.RdbFileWriter}.
  * </ul>
  *
  * <p>The parser of redis-replicator is not used: it allocates whatever length a payload claims before it has seen the

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable snapshot of the cluster's function libraries. Function names are unique, ignoring case. */
-final class Libraries {
+public final class Libraries {
 
     /** The initial state, before any library has been loaded. */
     static final Libraries NONE = new Libraries(0, List.of());
@@ -157,6 +157,11 @@ final class Libraries {
             libraries.add(new LuaLibrary(name, sha1, text, functions));
         }
         return new Libraries(version, libraries);
+    }
+
+    /** Returns the source code of each library in the stored value of {@link io.murmur.model.ring.Caches#FUNCTIONS}. */
+    public static List<byte[]> sourcesOf(byte[] stored) {
+        return of(stored, NONE).all().stream().map(LuaLibrary::code).toList();
     }
 
     private static Set<ScriptFlag> flags(int bits) {

@@ -80,13 +80,12 @@ public final class RdbValueConverter {
             case SET, PAGED_SET, EXPIRING_SET -> {
                 List<RedisValue.Member> members = new ArrayList<>();
                 MemberSet.of(cell, nowMillis, pages)
-                        .forEach((member, expiresAtMillis) ->
-                                members.add(new RedisValue.Member(member.bytes(), expiresAtMillis)));
+                        .forEach((name, expiresAtMillis) -> members.add(member(name, expiresAtMillis)));
                 yield new RedisValue.Members(members);
             }
             case SORTED_SET, PAGED_SORTED_SET ->
                 new RedisValue.SortedMembers(ScoredMembers.of(cell, nowMillis, pages).sorted().stream()
-                        .map(each -> new RedisValue.ScoredMember(each.member().bytes(), each.score()))
+                        .map(RdbValueConverter::scoredMember)
                         .toList());
             case HASH, PAGED_HASH -> {
                 List<RedisValue.Field> fields = new ArrayList<>();
@@ -99,7 +98,15 @@ public final class RdbValueConverter {
         };
     }
 
-    private static RedisValue.Field field(BinaryString name, HashFields.Field field) {
+    static RedisValue.Member member(BinaryString name, long expiresAtMillis) {
+        return new RedisValue.Member(name.bytes(), expiresAtMillis);
+    }
+
+    static RedisValue.ScoredMember scoredMember(ScoredMembers.Scored scored) {
+        return new RedisValue.ScoredMember(scored.member().bytes(), scored.score());
+    }
+
+    static RedisValue.Field field(BinaryString name, HashFields.Field field) {
         return new RedisValue.Field(name.bytes(), field.value(), field.expiresAtMillis());
     }
 
