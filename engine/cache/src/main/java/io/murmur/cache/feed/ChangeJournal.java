@@ -40,8 +40,8 @@ final class ChangeJournal implements ChangeTracker.Listener {
     /** The position up to which entries have been delivered or discarded. */
     private long delivered;
 
-    /** Last time at which all live nodes were reporting. */
-    private long allReportingMillis;
+    /** The time before which all live nodes have reported their changes. */
+    private long reportedUntilMillis;
 
     private boolean isOpen;
 
@@ -56,12 +56,12 @@ final class ChangeJournal implements ChangeTracker.Listener {
     /** Starts serving consumers. Called once the tracker receives every change. */
     void open() {
         isOpen = true;
-        allReportingMillis = clock.wallMillis();
+        reportedUntilMillis = clock.wallMillis();
     }
 
-    /** Records that all live nodes are currently sending change reports. */
-    void markAllReporting() {
-        allReportingMillis = clock.wallMillis();
+    /** Records that all live nodes have reported the changes that they stored before a time. */
+    void markReportedUntil(long millis) {
+        reportedUntilMillis = Math.max(reportedUntilMillis, millis);
     }
 
     @Override
@@ -151,6 +151,6 @@ final class ChangeJournal implements ChangeTracker.Listener {
     }
 
     private long deliveredUntil(long receivedMillis) {
-        return Math.max(1, Math.min(receivedMillis, allReportingMillis) - ChangePosition.MAX_WRITE_DELAY.toMillis());
+        return Math.max(1, Math.min(receivedMillis, reportedUntilMillis) - ChangePosition.MAX_WRITE_DELAY.toMillis());
     }
 }

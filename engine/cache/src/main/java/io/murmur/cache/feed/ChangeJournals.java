@@ -81,7 +81,7 @@ public final class ChangeJournals {
             return;
         }
         if (feed.tracker.areAllReporting()) {
-            feed.journal.markAllReporting();
+            feed.journal.markReportedUntil(feed.tracker.reportedUntilMillis());
         }
         ChangeJournal journal = feed.journal;
         long recent = journal.recentKeysFor(request);

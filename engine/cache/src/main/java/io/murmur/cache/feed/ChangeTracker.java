@@ -219,6 +219,11 @@ public final class ChangeTracker {
         return isOpen && haveAllReplied();
     }
 
+    /** Returns the time before which the reporting nodes have reported every change that they stored. */
+    long reportedUntilMillis() {
+        return subscription.reportedUntilMillis();
+    }
+
     /**
      * Returns whether at most half of the nodes are sending change reports, in which case this tracker may miss writes
      * that the others accept.

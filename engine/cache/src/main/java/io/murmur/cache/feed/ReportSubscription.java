@@ -37,6 +37,12 @@ final class ReportSubscription {
     private long polls;
     private long lastPollNanos;
 
+    /** The poll whose replies will advance {@link #reportedUntilMillis}, and the time at which it was sent. */
+    private long timedPoll;
+
+    private long timedPollMillis;
+    private long reportedUntilMillis;
+
     /**
      * The state of one stream of change reports.
      *
@@ -60,10 +66,31 @@ final class ReportSubscription {
         id = id == 0 ? environment.random().nextLong() | 1 : id;
         lastPollNanos = environment.clock().monotonicNanos();
         TrackingMessage.Track request = new TrackingMessage.Track(id, caches, purpose, ++polls, silent);
+        if (completeTimedPoll()) {
+            timedPoll = polls;
+            timedPollMillis = environment.clock().wallMillis();
+        }
         Ring ring = environment.rings().get();
         if (ring != null) {
             ring.participants().forEach(member -> environment.network().send(member.id(), request));
         }
+    }
+
+    /**
+     * Returns the time of a recent poll to which all active streams have replied, or 0. A reply includes all changes
+     * that the shard has stored until then.
+     */
+    long reportedUntilMillis() {
+        completeTimedPoll();
+        return reportedUntilMillis;
+    }
+
+    private boolean completeTimedPoll() {
+        boolean isComplete = pendingNodes(timedPoll).isEmpty();
+        if (isComplete) {
+            reportedUntilMillis = timedPollMillis;
+        }
+        return isComplete;
     }
 
     /** Returns the number that the next poll will have. */

@@ -142,7 +142,7 @@ class ChangeJournalTest {
         long receivedMillis = time.clock(0).wallMillis();
         change(B);
         time.advance(Duration.ofMinutes(30));
-        journal.markAllReporting();
+        journal.markReportedUntil(time.clock(0).wallMillis());
 
         assertThat(since(last.journal(), last.number(), 1).watermarkMillis())
                 .isEqualTo(receivedMillis - ChangePosition.MAX_WRITE_DELAY.toMillis());

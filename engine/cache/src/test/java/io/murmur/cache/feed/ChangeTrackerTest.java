@@ -92,7 +92,7 @@ class ChangeTrackerTest {
                         number,
                         List.of(changes),
                         List.of(),
-                        new TrackingMessage.AsOf(0, 0, List.of())));
+                        new TrackingMessage.AsOf(polls.get(replica).sequence(), 0, List.of())));
     }
 
     private void report(NodeId replica, Key key, Version version) {
@@ -118,6 +118,22 @@ class ChangeTrackerTest {
         report(SELF, KEY, FIRST);
         pass(Duration.ofSeconds(2), SELF, SECOND, THIRD);
         assertThat(events).hasSize(1);
+    }
+
+    /** A slow replica may hold back the report that completes a change's majority. */
+    @Test
+    void changesAreCompleteOnlyUntilThePollThatAllReplicasHaveAnswered() {
+        pass(Duration.ofSeconds(1), SELF, SECOND, THIRD);
+        long answeredMillis = time.clock(0).wallMillis();
+        assertThat(tracker.reportedUntilMillis()).isEqualTo(answeredMillis);
+
+        pass(Duration.ofSeconds(2), SELF, SECOND);
+        assertThat(tracker.areAllReporting()).isTrue();
+        assertThat(tracker.reportedUntilMillis()).isEqualTo(answeredMillis);
+
+        reply(THIRD);
+        pass(Duration.ofMillis(500), SELF, SECOND, THIRD);
+        assertThat(tracker.reportedUntilMillis()).isEqualTo(time.clock(0).wallMillis());
     }
 
     @Test
