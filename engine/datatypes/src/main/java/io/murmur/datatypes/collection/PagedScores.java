@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class PagedScores implements ScoreLayout {
 
     static final int TREES = 2;
+    static final int BY_NAME = 0;
+    private static final int BY_SCORE = 1;
 
     /** Maps the {@link NameKey} of each member to its score. */
     private final PagedTree byName;
@@ -20,8 +22,8 @@ final class PagedScores implements ScoreLayout {
     private final PagedTree byScore;
 
     PagedScores(Root root) {
-        this.byName = root.tree(0);
-        this.byScore = root.tree(1);
+        this.byName = root.tree(BY_NAME);
+        this.byScore = root.tree(BY_SCORE);
     }
 
     /** Fills the empty trees. */
@@ -36,6 +38,11 @@ final class PagedScores implements ScoreLayout {
 
     private static byte[] scoreValue(double score) {
         return ByteBuffer.allocate(Double.BYTES).putDouble(score).array();
+    }
+
+    /** Decodes a value of {@link #byName}. */
+    static double scoreOf(byte[] value) {
+        return ByteBuffer.wrap(value).getDouble();
     }
 
     private static byte[] scoreKey(Scored scored) {
@@ -63,7 +70,7 @@ final class PagedScores implements ScoreLayout {
 
     private @Nullable Double score(byte[] nameKey) {
         byte[] value = byName.get(nameKey);
-        return value == null ? null : (Double) ByteBuffer.wrap(value).getDouble();
+        return value == null ? null : (Double) scoreOf(value);
     }
 
     @Override

@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +72,10 @@ final class PagedString {
     }
 
     static PagedString decode(TypedValue value, PageContext pages) {
-        Root root = Root.decode(value, pages);
+        return of(Root.decode(value, pages));
+    }
+
+    static PagedString of(Root root) {
         ByteBuffer header = ByteBuffer.wrap(root.header());
         return new PagedString(root, header.getInt(), header.getInt());
     }
@@ -125,6 +130,21 @@ final class PagedString {
         } else if (first < end) {
             value.get(first - start, part, first, end - first);
         }
+    }
+
+    /** Reads the blocks that entries belong to, and returns them by offset. The entries need not exist. */
+    SortedMap<Integer, byte[]> blocksOf(List<byte[]> keys) {
+        int[] offsets = keys.stream()
+                .mapToInt(key -> blockOf(offsetOf(key)))
+                .distinct()
+                .filter(block -> block < length)
+                .toArray();
+        prefetch(offsets);
+        SortedMap<Integer, byte[]> blocks = new TreeMap<>();
+        for (int block : offsets) {
+            blocks.put(block, read(block, Math.min(length, block + blockBytes)));
+        }
+        return blocks;
     }
 
     /** Implements {@link StringValue#skipZeros}. */

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class PagedTable<P> implements TableLayout<P> {
 
     static final int TREES = 3;
+    static final int PERSISTENT = 0;
+    static final int EXPIRING = 1;
+    private static final int BY_EXPIRY = 2;
 
     /** The number of expired elements deleted for each changed one. More than one, so that a backlog shrinks. */
     private static final int DELETIONS_PER_CHANGE = 2;
@@ -49,9 +52,9 @@ final class PagedTable<P> implements TableLayout<P> {
 
     PagedTable(Root root, ElementCodec<P> codec, long nowMillis) {
         this.root = root;
-        this.persistent = root.tree(0);
-        this.expiring = root.tree(1);
-        this.byExpiry = root.tree(2);
+        this.persistent = root.tree(PERSISTENT);
+        this.expiring = root.tree(EXPIRING);
+        this.byExpiry = root.tree(BY_EXPIRY);
         this.codec = codec;
         this.nowMillis = nowMillis;
     }
@@ -88,10 +91,16 @@ final class PagedTable<P> implements TableLayout<P> {
     }
 
     private P decodeExpiring(byte[] stored) {
-        return codec.element(Arrays.copyOfRange(stored, Long.BYTES, stored.length), expiry(stored));
+        return codec.element(value(stored), expiry(stored));
     }
 
-    private static long expiry(byte[] stored) {
+    /** Returns the value in an entry of {@link #expiring}. */
+    static byte[] value(byte[] stored) {
+        return Arrays.copyOfRange(stored, Long.BYTES, stored.length);
+    }
+
+    /** Returns the expiry time in an entry of {@link #expiring}. */
+    static long expiry(byte[] stored) {
         return ByteBuffer.wrap(stored).getLong();
     }
 

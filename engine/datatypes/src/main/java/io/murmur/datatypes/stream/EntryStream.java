@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class EntryStream implements StoredCollection {
 
     /** The index of the tree that maps an ID to the entry's fields. */
-    private static final int ENTRIES = 0;
+    static final int ENTRIES = 0;
 
     /** Maps a group's name to its position. */
     static final int GROUPS = 1;
@@ -46,7 +46,7 @@ public final class EntryStream implements StoredCollection {
     private boolean isChanged;
     private long changeCount;
 
-    private EntryStream(Root root, boolean isStored) {
+    EntryStream(Root root, boolean isStored) {
         this.root = root;
         this.isStored = isStored;
         this.entries = section(ENTRIES);

@@ -104,6 +104,15 @@ final class Branch implements TreeNode {
     }
 
     @Override
+    public void addRuns(long firstRank, List<TreeDifference.Run> runs) {
+        long rank = firstRank;
+        for (Subtree child : children) {
+            child.addRuns(rank, runs);
+            rank += child.count();
+        }
+    }
+
+    @Override
     public void insert(long rank, Element element) {
         if (children.isEmpty()) {
             children.add(Subtree.empty(Element.EMPTY, height - 1));

@@ -1,6 +1,7 @@
 package io.murmur.datatypes.tree;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +99,19 @@ final class Element implements Patch.Piece {
         return page == null
                 ? new ByteRange(valueArray, valueOffset, valueOffset + valueLength)
                 : pages.get(page).value();
+    }
+
+    /** Returns whether two decoded elements have equal small values, or refer to the same page. */
+    boolean hasSameStoredValue(Element other) {
+        return page != null || other.page != null
+                ? Objects.equals(page, other.page)
+                : Arrays.equals(
+                        valueArray,
+                        valueOffset,
+                        valueOffset + valueLength,
+                        other.valueArray,
+                        other.valueOffset,
+                        other.valueOffset + other.valueLength);
     }
 
     int valueLength() {

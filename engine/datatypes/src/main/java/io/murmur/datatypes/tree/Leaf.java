@@ -73,6 +73,13 @@ final class Leaf implements TreeNode {
     }
 
     @Override
+    public void addRuns(long firstRank, List<TreeDifference.Run> runs) {
+        for (int i = 0; i < elements.size(); i++) {
+            runs.add(new TreeDifference.Single(firstRank + i, elements.get(i)));
+        }
+    }
+
+    @Override
     public void insert(long rank, Element element) {
         elements.add((int) rank, element);
     }

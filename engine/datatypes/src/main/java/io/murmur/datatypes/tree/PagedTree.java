@@ -38,6 +38,14 @@ public final class PagedTree {
         top.write(out);
     }
 
+    TreeNode top() {
+        return top.node();
+    }
+
+    PageTable pages() {
+        return pages;
+    }
+
     /** Returns the number of entries. Reads no page. */
     public long size() {
         return top.node().count();

@@ -210,6 +210,18 @@ final class Patch {
         throw new IndexOutOfBoundsException(rank);
     }
 
+    /** Implements {@link TreeNode#addRuns} for the page that this patch changes. */
+    void addRuns(long firstRank, PageName page, int height, List<TreeDifference.Run> runs) {
+        long rank = firstRank;
+        for (Piece piece : pieces()) {
+            runs.add(
+                    piece instanceof Slice slice
+                            ? new TreeDifference.PageSlice(rank, slice.count(), page, height, slice.from())
+                            : new TreeDifference.Single(rank, (Element) piece));
+            rank += piece.count();
+        }
+    }
+
     void insert(long rank, Element element) {
         count++;
         add(splitAt(rank), element);

@@ -200,6 +200,15 @@ final class Subtree {
         }
     }
 
+    /** Implements {@link TreeNode#addRuns}. */
+    void addRuns(long firstRank, List<TreeDifference.Run> runs) {
+        if (stored == null) {
+            Objects.requireNonNull(node).addRuns(firstRank, runs);
+        } else {
+            stored.patch().addRuns(firstRank, stored.page(), height, runs);
+        }
+    }
+
     /** Detaches the subtree from its page, and returns its content. */
     TreeNode makeDirty(PageTable pages) {
         TreeNode content = open(pages);

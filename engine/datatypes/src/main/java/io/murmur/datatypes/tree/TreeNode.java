@@ -39,6 +39,9 @@ sealed interface TreeNode permits Leaf, Branch {
     /** Visits the elements of a range whose leaves are in memory, and adds the absent pages to {@code missing}. */
     void forEach(long from, long to, PageTable pages, Set<PageName> missing, Consumer<Element> action);
 
+    /** Adds the content of an unmodified node to a list without reading a page, numbered from {@code firstRank}. */
+    void addRuns(long firstRank, List<TreeDifference.Run> runs);
+
     void insert(long rank, Element element);
 
     void remove(long from, long to);
