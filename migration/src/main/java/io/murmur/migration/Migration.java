@@ -20,6 +20,7 @@ import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.SourcePause;
+import io.murmur.migration.reverse.ReverseFollower;
 import io.murmur.migration.target.MurmurDataset;
 import io.murmur.migration.target.MurmurTarget;
 import io.murmur.migration.verify.MigrationSide;
@@ -145,7 +146,7 @@ public final class Migration {
     private Follower openFollower(StateFolder state, KeyFilter filter) throws IOException {
         if (settings.isReverse()) {
             output.println("Redis is no longer kept paused; no application may write to it until the next cut-over");
-            throw new MigrationException("--reverse is not available yet");
+            return new ReverseFollower(target, source, filter, state.create(Subfolder.REVERSE));
         }
         if (scans) {
             output.println("warning: " + SCAN_WARNING);
@@ -230,7 +231,7 @@ public final class Migration {
             return;
         }
         if (isCutOver) {
-            state.create(Subfolder.REVERSE);
+            ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE));
         }
         state.record(isCutOver ? Stage.CUT_OVER : Stage.FORWARD);
     }

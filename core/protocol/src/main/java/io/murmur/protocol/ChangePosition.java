@@ -63,6 +63,15 @@ public record ChangePosition(
     private static final Pattern TEXT =
             Pattern.compile("-?\\d{1,19}\\.\\d{1,18}\\.(-[12]|\\d{1,15})\\.(-1|\\d{1,5})\\.\\d{1,15}\\..+");
 
+    /**
+     * Returns the initial position of a consumer that first scans the cache for the changes with later versions.
+     *
+     * @param millis a positive time since the Unix epoch
+     */
+    public static ChangePosition since(long millis) {
+        return reading(0, 0, millis);
+    }
+
     private static ChangePosition reading(long journal, long number, long watermarkMillis) {
         return new ChangePosition(journal, number, watermarkMillis, Keys.NO_SLOT, null, 0);
     }

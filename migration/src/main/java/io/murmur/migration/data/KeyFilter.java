@@ -2,6 +2,7 @@ package io.murmur.migration.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Sets;
 import io.murmur.model.Glob;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,12 @@ public final class KeyFilter {
     public KeyFilter(List<byte[]> skippedPatterns, Set<Integer> skippedDatabases) {
         this.skippedPatterns = skippedPatterns.stream().map(Glob::new).toList();
         this.skippedDatabases = Set.copyOf(skippedDatabases);
+    }
+
+    /** Returns a filter that skips further databases. */
+    public KeyFilter withoutDatabases(Set<Integer> databases) {
+        return new KeyFilter(
+                skippedPatterns.stream().map(Glob::pattern).toList(), Sets.union(skippedDatabases, databases));
     }
 
     /** Returns whether any key of a database may be migrated. */

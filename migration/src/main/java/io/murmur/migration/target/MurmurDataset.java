@@ -11,8 +11,11 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.connection.Futures;
+import io.murmur.client.internal.connection.Router;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.migration.data.DatabaseKey;
@@ -23,10 +26,12 @@ import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.migration.load.PageDownloader;
 import io.murmur.migration.load.RdbLoader;
+import io.murmur.migration.load.TransferClient;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.node.transfer.PageLists;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,9 +57,13 @@ public final class MurmurDataset implements Dataset {
     private final MurmurTarget target;
     private final KeyFilter filter;
     private final RdbLoader loader;
+    private final Router router;
 
     /** The databases that existed at the last request. */
     private List<Integer> knownDatabases = List.of();
+
+    /** One state of a key, as it is stored and with all its elements. */
+    public record Download(StoredState stored, KeyState state) {}
 
     /**
      * Creates a dataset, without sending a request.
@@ -65,6 +74,7 @@ public final class MurmurDataset implements Dataset {
         this.target = target;
         this.filter = filter;
         this.loader = new RdbLoader(target.client(), tempFolder);
+        this.router = internalCache(0).requests().router();
     }
 
     /** Returns the databases that exist now and that the filter includes, in ascending order. */
@@ -95,6 +105,21 @@ public final class MurmurDataset implements Dataset {
         return target.client().cache(target.cache(database), Codec.bytes(), BulkEntryWriter.RAW);
     }
 
+    /** The client's API has neither the cluster's clock nor a multi-key read that returns expiry times. */
+    private InternalCache<byte[], TypedValue> internalCache(int database) {
+        return (InternalCache<byte[], TypedValue>) cache(database).async();
+    }
+
+    /** Returns the Unix time in milliseconds according to the cluster. Thread-safe. */
+    public long nowMillis() {
+        return toUnixMillis(router.clusterMillis());
+    }
+
+    /** Converts a time on the cluster's clock, which may be ahead of the Unix time. Thread-safe. */
+    public long toUnixMillis(long clusterMillis) {
+        return clusterMillis - router.leadMillis();
+    }
+
     @Override
     public void scan(KeyHandler handler) throws IOException, InterruptedException {
         try {
@@ -118,7 +143,7 @@ public final class MurmurDataset implements Dataset {
     public List<KeyState> read(List<DatabaseKey> keys) throws IOException, InterruptedException {
         List<KeyState> states = new ArrayList<>(keys.size());
         for (StoredState stored : readStored(keys)) {
-            states.add(download(stored));
+            states.add(download(stored).state());
         }
         return states;
     }
@@ -134,7 +159,7 @@ public final class MurmurDataset implements Dataset {
             if (exists(names.getKey())) {
                 readAll(names.getKey(), names.getValue()).forEach((name, read) -> {
                     DatabaseKey key = new DatabaseKey(names.getKey(), name);
-                    found.put(key, StoredState.of(key, read.value().orElse(null), read.expiresAt()));
+                    found.put(key, StoredState.of(key, read));
                 });
             }
         }
@@ -145,10 +170,8 @@ public final class MurmurDataset implements Dataset {
 
     private Map<byte[], ReadResult<TypedValue>> readAll(int database, List<byte[]> names)
             throws IOException, InterruptedException {
-        // The client's API has no multi-key read that returns expiry times.
-        InternalCache<byte[], TypedValue> cache =
-                (InternalCache<byte[], TypedValue>) cache(database).async();
-        BatchResult<byte[], ReadResult<TypedValue>> read = Futures.awaitInterruptibly(cache.readAll(names, QUORUM));
+        BatchResult<byte[], ReadResult<TypedValue>> read =
+                Futures.awaitInterruptibly(internalCache(database).readAll(names, QUORUM));
         if (!read.failed().isEmpty()) {
             throw failed(read.failed().values().iterator().next());
         }
@@ -156,12 +179,12 @@ public final class MurmurDataset implements Dataset {
     }
 
     /** Returns a state with all its elements, or a later state of the key if the cluster has deleted its pages. */
-    private KeyState download(StoredState stored) throws IOException, InterruptedException {
+    public Download download(StoredState stored) throws IOException, InterruptedException {
         StoredState latest = stored;
         for (int attempt = 0; attempt < MAX_READ_ATTEMPTS; attempt++) {
             KeyState state = tryDownload(latest);
             if (state != null) {
-                return state;
+                return new Download(latest, state);
             }
             latest = readStored(List.of(stored.key())).getFirst();
         }
@@ -183,6 +206,16 @@ public final class MurmurDataset implements Dataset {
             throw failed(e);
         }
         return stored.toRedis(pages, System.currentTimeMillis());
+    }
+
+    /** Reads some of the given pages of a key's value. Returns none only if the first one is missing. */
+    public List<Page> readPages(DatabaseKey key, List<PageName> names) throws IOException {
+        try {
+            return new TransferClient(target.client(), storedKey(key))
+                    .read(names.subList(0, Math.min(names.size(), PageLists.MAX_READ_PAGES)));
+        } catch (MurmurException e) {
+            throw failed(e);
+        }
     }
 
     private Key storedKey(DatabaseKey key) {

@@ -1,5 +1,8 @@
 package io.murmur.migration.target;
 
+import io.murmur.client.ChangeEvent;
+import io.murmur.client.EntryVersion;
+import io.murmur.client.ReadResult;
 import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.migration.data.DatabaseKey;
@@ -7,7 +10,6 @@ import io.murmur.migration.data.KeyState;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.value.RdbValueConverter;
 import java.time.Instant;
 import java.util.Optional;
@@ -18,19 +20,44 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value null if Redis clients see the key as absent
  * @param expiresAtMillis the time at which the key or its last field expires, or {@link Cell#NEVER}
+ * @param writtenAtMillis the time of the value's or the deletion's version, or 0 if it is unknown
  */
-public record StoredState(DatabaseKey key, @Nullable TypedValue value, long expiresAtMillis) {
-    /** Returns the state for a result of the Java client. */
-    public static StoredState of(DatabaseKey key, @Nullable TypedValue value, Optional<Instant> expiresAt) {
-        return value == null || value.isPlaceholder()
-                ? absent(key)
-                : new StoredState(
-                        key, value, expiresAt.map(Instant::toEpochMilli).orElse(Cell.NEVER));
+public record StoredState(DatabaseKey key, @Nullable TypedValue value, long expiresAtMillis, long writtenAtMillis) {
+    static StoredState of(DatabaseKey key, ReadResult<TypedValue> read) {
+        return of(key, read.value(), read.expiresAt(), read.version());
+    }
+
+    /** Returns the state in an event of a change feed. */
+    public static StoredState of(DatabaseKey key, ChangeEvent.Put<byte[], TypedValue> put) {
+        return of(key, Optional.of(put.value()), put.expiresAt(), Optional.of(put.version()));
+    }
+
+    private static StoredState of(
+            DatabaseKey key, Optional<TypedValue> value, Optional<Instant> expiresAt, Optional<EntryVersion> version) {
+        return new StoredState(
+                key,
+                value.filter(stored -> !stored.isPlaceholder()).orElse(null),
+                expiresAt.map(Instant::toEpochMilli).orElse(Cell.NEVER),
+                version.map(known -> known.writtenAt().toEpochMilli()).orElse(0L));
     }
 
     /** Returns the state of a key that does not exist. */
     public static StoredState absent(DatabaseKey key) {
-        return new StoredState(key, null, Cell.NEVER);
+        return new StoredState(key, null, Cell.NEVER, 0);
+    }
+
+    /** Returns the size of the value with all its pages. */
+    public long totalBytes() {
+        return value == null ? 0 : value.totalBytes();
+    }
+
+    /** Returns the expiry time of the key itself, regardless of its fields. */
+    public long keyExpiresAtMillis() {
+        return value == null ? Cell.NEVER : ExpiringValue.keyExpiresAtMillis(cell(value));
+    }
+
+    private Cell.Live cell(TypedValue stored) {
+        return new Cell.Live(Version.ZERO, expiresAtMillis, stored);
     }
 
     /**
@@ -42,8 +69,6 @@ public record StoredState(DatabaseKey key, @Nullable TypedValue value, long expi
         if (value == null || expiresAtMillis <= nowMillis) {
             return KeyState.absent(key);
         }
-        Cell.Live cell = new Cell.Live(Version.ZERO, expiresAtMillis, value);
-        RedisValue converted = RdbValueConverter.toRedis(cell, nowMillis, pages);
-        return new KeyState(key, converted, ExpiringValue.keyExpiresAtMillis(cell));
+        return new KeyState(key, RdbValueConverter.toRedis(cell(value), nowMillis, pages), keyExpiresAtMillis());
     }
 }

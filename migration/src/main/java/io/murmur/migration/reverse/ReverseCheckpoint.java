@@ -1,0 +1,64 @@
+package io.murmur.migration.reverse;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import io.murmur.migration.data.MigrationException;
+import io.murmur.protocol.ChangePosition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Records that some Redis masters have acknowledged all changes up to a position in each database's feed. The file has
+ * a line with the masters, and then a line for each database.
+ *
+ * @param positions by database; a database without a position needs a full copy
+ */
+record ReverseCheckpoint(Set<MasterIdentity> masters, Map<Integer, ChangePosition> positions) {
+    private static final String FILE_NAME = "positions";
+
+    /** Reads the checkpoint in a folder, or returns one without positions. */
+    static ReverseCheckpoint read(Path folder) throws IOException {
+        Path file = folder.resolve(FILE_NAME);
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+        if (lines.isEmpty()) {
+            return new ReverseCheckpoint(Set.of(), Map.of());
+        }
+        Map<Integer, ChangePosition> positions = new TreeMap<>();
+        try {
+            for (String line : lines.subList(1, lines.size())) {
+                List<String> words = Splitter.on(' ').limit(2).splitToList(line);
+                positions.put(Integer.parseInt(words.getFirst()), ChangePosition.parse(words.getLast()));
+            }
+        } catch (IllegalArgumentException e) {
+            throw new MigrationException(file + " is damaged. Delete it to copy all keys to Redis again");
+        }
+        return new ReverseCheckpoint(
+                Splitter.on(' ')
+                        .splitToStream(lines.getFirst())
+                        .map(MasterIdentity::parse)
+                        .collect(Collectors.toSet()),
+                positions);
+    }
+
+    /** Replaces the file atomically, without fsync: after an older or empty file, changes are only copied again. */
+    void write(Path folder) throws IOException {
+        StringBuilder text = new StringBuilder(Joiner.on(' ').join(masters)).append('\n');
+        new TreeMap<>(positions).forEach((database, position) -> text.append(database + " " + position + "\n"));
+        Path next = Files.createDirectories(folder).resolve(FILE_NAME + ".tmp");
+        Files.writeString(next, text, UTF_8);
+        Files.move(next, folder.resolve(FILE_NAME), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    static void delete(Path folder) throws IOException {
+        Files.deleteIfExists(folder.resolve(FILE_NAME));
+    }
+}
