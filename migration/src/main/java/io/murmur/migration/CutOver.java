@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Ends a migration with a short pause of writes. It verifies all keys while writes continue, and then, in shorter and
@@ -34,9 +35,9 @@ final class CutOver {
     /** Blocks the writes of the origin's clients. */
     interface Pause {
         /** Starts or extends the pause, which ends by itself after this time. */
-        void pause(Duration time) throws IOException, InterruptedException;
+        void pause(Duration time) throws IOException;
 
-        void resume() throws IOException, InterruptedException;
+        void resume() throws IOException;
     }
 
     /** Stores in the state folder whether the cut-over has happened. */
@@ -48,6 +49,7 @@ final class CutOver {
     private final MigrationSide origin;
     private final Verifier verifier;
     private final Recorder recorder;
+    private final LongSupplier nanoTime;
     private final Consumer<String> out;
     private final ChangedKeys changed;
     private int fullCopies;
@@ -58,11 +60,13 @@ final class CutOver {
             MigrationSide replica,
             Recorder recorder,
             Path tempFolder,
+            LongSupplier nanoTime,
             Consumer<String> out) {
         this.loop = loop;
         this.origin = origin;
         this.verifier = new Verifier(origin, replica, loop, out);
         this.recorder = recorder;
+        this.nanoTime = nanoTime;
         this.out = out;
         this.changed = new ChangedKeys(tempFolder, MAX_CHANGED_KEYS_IN_MEMORY);
     }
@@ -91,7 +95,7 @@ final class CutOver {
 
     private Duration pauseAndFinish(Pause pause, Duration maxPause, Duration keepPaused)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
+        long start = nanoTime.getAsLong();
         try {
             pause.pause(maxPause);
             loop.run(Follower::drain);
@@ -101,6 +105,9 @@ final class CutOver {
             } finally {
                 // Once the pause has ended, differences are to be expected.
                 requireWithin(maxPause, start);
+            }
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
             }
             recorder.record(true);
             pause.pause(keepPaused);
@@ -121,12 +128,12 @@ final class CutOver {
             out.accept(origin.name() + " accepts writes again");
         } catch (IOException e) {
             out.accept("cannot resume " + origin.name() + ": " + e.getMessage()
-                    + "; if its writes stay blocked, run CLIENT UNPAUSE on each master");
+                    + "; if its writes stay blocked, run CLIENT UNPAUSE on each master and replica");
         }
         recorder.record(false);
     }
 
-    private static void requireWithin(Duration maxPause, long startNanos) throws IOException {
+    private void requireWithin(Duration maxPause, long startNanos) throws IOException {
         if (since(startNanos).compareTo(maxPause) >= 0) {
             throw new IOException("the pause exceeded " + maxPause.toMillis()
                     + " ms; try again when there are fewer writes, or raise --max-pause");
@@ -141,7 +148,7 @@ final class CutOver {
     void withoutPause(Duration maxWait) throws IOException, InterruptedException {
         try (changed) {
             verifyAll();
-            long start = System.nanoTime();
+            long start = nanoTime.getAsLong();
             for (boolean isFirst = true; !isQuiet(); isFirst = false) {
                 String problem = "changes keep arriving; stop the applications that write to " + origin.name();
                 if (since(start).compareTo(maxWait) >= 0) {
@@ -192,7 +199,7 @@ final class CutOver {
     private Duration shortenRounds() throws IOException, InterruptedException {
         long shortestNanos = Long.MAX_VALUE;
         for (int roundsWithoutGain = 0; ; ) {
-            long start = System.nanoTime();
+            long start = nanoTime.getAsLong();
             long keys = round();
             Duration time = since(start);
             out.accept("verified " + keys + " changed keys in " + time.toMillis() + " ms");
@@ -220,12 +227,11 @@ final class CutOver {
             throw new IOException("a new full copy has started; try again");
         }
         if (verifier.differences() > 0) {
-            throw new IOException(verifier.differences() + " keys or libraries differ; write them again in " + origin.name()
-                    + ", or restart the migration with --skip-keys PATTERN");
+            throw new IOException(verifier.differences() + " keys or libraries differ; --verify --repair copies the keys again");
         }
     }
 
-    private static Duration since(long startNanos) {
-        return Duration.ofNanos(System.nanoTime() - startNanos);
+    private Duration since(long startNanos) {
+        return Duration.ofNanos(nanoTime.getAsLong() - startNanos);
     }
 }

@@ -21,6 +21,7 @@ import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.SourcePause;
 import io.murmur.migration.reverse.ReverseFollower;
+import io.murmur.migration.scan.ScanFollower;
 import io.murmur.migration.target.MurmurDataset;
 import io.murmur.migration.target.MurmurTarget;
 import io.murmur.migration.verify.MigrationSide;
@@ -44,15 +45,15 @@ import redis.clients.jedis.HostAndPort;
  */
 public final class Migration {
     private static final String VERIFY = "verify";
+    private static final String REPAIR = "repair";
     private static final String CUT_OVER = "cut-over";
 
     /** How long the origin is watched for writes after the cut-over. */
     private static final Duration LAST_CHECK = Duration.ofSeconds(1);
 
-    private static final String SCAN_WARNING = "scanning Redis and following its keyspace notifications. Transactions do"
-            + " not arrive atomically, each change copies its whole key, and a restart or a broken link needs a new scan."
-            + " Changes without a notification, such as those of consumer groups, arrive late. Use --cut-over, which"
-            + " verifies the result";
+    private static final String SCAN_WARNING = "following keyspace notifications instead of PSYNC. Transactions do not"
+            + " arrive atomically, each change copies its whole key, and a restart or a broken link needs a new full"
+            + " copy. Only --verify and --cut-over find a change whose notification was missing";
 
     private final MigrationSettings settings;
     private final RedisSource source;
@@ -71,9 +72,13 @@ public final class Migration {
         this.scans = settings.scans();
     }
 
-    /** Asks the migration that runs in a state folder to compare all keys. Returns 0 if they are equal, or else 1. */
-    public static int verify(Path stateFolder, Consumer<String> out) throws IOException {
-        return ControlSocket.request(stateFolder, VERIFY, out);
+    /**
+     * Asks the migration that runs in a state folder to compare all keys. Returns 0 if they are equal, or else 1.
+     *
+     * @param repairs whether the keys that differ are copied again
+     */
+    public static int verify(Path stateFolder, boolean repairs, Consumer<String> out) throws IOException {
+        return ControlSocket.request(stateFolder, repairs ? REPAIR : VERIFY, out);
     }
 
     /**
@@ -152,7 +157,7 @@ public final class Migration {
             output.println("warning: " + SCAN_WARNING);
             state.delete(Subfolder.PSYNC);
             deleteCheckpoint();
-            throw new MigrationException("--scan is not available yet");
+            return new ScanFollower(source, target, filter, state.create(Subfolder.SCAN));
         }
         state.delete(Subfolder.SCAN);
         return new PsyncFollower(source, target, filter, state.create(Subfolder.PSYNC));
@@ -207,9 +212,9 @@ public final class Migration {
                 out.accept("waiting for the full copy");
             }
             if (!isCutOver) {
-                return new Verifier(origin, replica, loop, out).verify() ? 0 : 1;
+                return new Verifier(origin, replica, loop, out).verify(request.equals(REPAIR)) ? 0 : 1;
             }
-            CutOver cutOver = new CutOver(loop, origin, replica, isDone -> record(state, isDone), state.create(Subfolder.TEMP), out);
+            CutOver cutOver = new CutOver(loop, origin, replica, isDone -> record(state, isDone), state.create(Subfolder.TEMP), System::nanoTime, out);
             if (settings.isReverse()) {
                 cutOver.withoutPause(Duration.parse(words.get(1)));
                 out.accept("clients may switch now; Redis has all of Murmur's changes");
@@ -241,37 +246,35 @@ public final class Migration {
         Duration paused = cutOver.withPause(new MasterPause(source), maxPause, keepPaused);
         out.accept("clients may switch now; writes have been paused for " + paused.toMillis() + " ms");
         out.accept("Redis stays paused until " + Instant.now().plus(keepPaused).truncatedTo(ChronoUnit.SECONDS)
-                + ", unless it restarts or fails over. To stay on Redis instead, run CLIENT UNPAUSE on each master");
+                + ", unless it restarts. To stay on Redis instead, run CLIENT UNPAUSE on each master and replica");
         out.accept("once all clients have switched, the same URL with --reverse keeps Redis up to date");
     }
 
-    /** Pauses the masters of Redis, and fails if one of them was replaced by a server that was not paused. */
+    /** Pauses Redis, and fails if a master was replaced since the first call, because the new one is not drained. */
     private static final class MasterPause implements CutOver.Pause {
         private final RedisSource source;
+        private final SourcePause pause;
         private @Nullable List<HostAndPort> pausedMasters;
 
         MasterPause(RedisSource source) {
             this.source = source;
+            this.pause = new SourcePause(source);
         }
 
         @Override
         public void pause(Duration time) throws IOException {
             if (pausedMasters == null) {
-                pausedMasters = masters();
+                pausedMasters = source.masters();
             }
-            new SourcePause(source).pause(time);
-            if (!masters().equals(pausedMasters)) {
+            pause.pause(time);
+            if (!source.masters().equals(pausedMasters)) {
                 throw new IOException("a master of Redis has changed during the pause; try again");
             }
         }
 
-        private List<HostAndPort> masters() throws IOException {
-            return source.shards().stream().map(RedisSource.Shard::master).toList();
-        }
-
         @Override
         public void resume() throws IOException {
-            new SourcePause(source).resume();
+            pause.resume();
         }
     }
 }

@@ -55,6 +55,9 @@ public final class MigrateCommand extends Subcommand {
     @Option(names = "--verify", description = "compare all keys while writes continue")
     private boolean verifies;
 
+    @Option(names = "--repair", description = "with --verify, copy the keys that differ again")
+    private boolean repairs;
+
     @Option(names = "--cut-over", description = "verify, pause the writes of Redis, and say when clients may switch")
     private boolean cutsOver;
 
@@ -75,8 +78,8 @@ public final class MigrateCommand extends Subcommand {
             description = "the cache for database 0 (default: ${DEFAULT-VALUE})")
     private String cache = "default";
 
-    @Option(names = "--skip-keys", paramLabel = "PATTERN", description = "omit the keys that match this glob; repeatable")
-    private List<String> skippedKeys = new ArrayList<>();
+    @Mixin
+    private SkippedKeysOption skippedKeys = new SkippedKeysOption();
 
     @Option(names = "--skip-database", paramLabel = "NUMBER", description = "omit this database; repeatable")
     private List<Integer> skippedDatabases = new ArrayList<>();
@@ -123,7 +126,7 @@ public final class MigrateCommand extends Subcommand {
         validate();
         MigrationOutput output = new MigrationOutput(out(), Boolean.getBoolean("murmur.terminal"));
         if (verifies) {
-            return Migration.verify(state, output::println);
+            return Migration.verify(state, repairs, output::println);
         }
         if (cutsOver) {
             Duration maxPause = Duration.ofMillis(Math.round(maxPauseSeconds * 1000));
@@ -143,6 +146,8 @@ public final class MigrateCommand extends Subcommand {
     }
 
     private void validate() {
+        skippedKeys.filter(command());
+        require(verifies || !repairs, "--repair needs --verify");
         require(
                 Stream.of(checks, verifies, cutsOver).filter(isSet -> isSet).count() <= 1 && !(checks && isReverse),
                 "choose one of --check, --verify, --cut-over and --reverse");
@@ -155,7 +160,7 @@ public final class MigrateCommand extends Subcommand {
         require(metricsPort == null || (metricsPort >= 0 && metricsPort <= 65_535), "--metrics-port must be 0 to 65535");
         require(skippedDatabases.stream().allMatch(number -> number >= 0), "--skip-database must not be negative");
         require(
-                !(verifies || cutsOver) || (url == null && skippedKeys.isEmpty() && skippedDatabases.isEmpty()),
+                !(verifies || cutsOver) || (url == null && skippedKeys.patterns().isEmpty() && skippedDatabases.isEmpty()),
                 "--verify and --cut-over use the URL and the skipped keys of the running migration; pass only its --state");
     }
 
@@ -177,7 +182,7 @@ public final class MigrateCommand extends Subcommand {
         return new MigrationSettings(
                 address.toString(),
                 state,
-                Set.copyOf(skippedKeys),
+                skippedKeys.patterns(),
                 Set.copyOf(skippedDatabases),
                 isReverse,
                 replaces,

@@ -19,6 +19,10 @@ final class SkippedKeysOption {
             description = "omit the keys that match this pattern, as in KEYS; may be repeated")
     private List<String> patterns = new ArrayList<>();
 
+    Set<String> patterns() {
+        return Set.copyOf(patterns);
+    }
+
     /** Returns the filter for the patterns, or throws {@link ParameterException} if one is invalid. */
     KeyFilter filter(CommandLine command) {
         try {

@@ -21,7 +21,7 @@ final class CommandCheck {
             "acl", "asking", "bgrewriteaof", "bgsave", "client|kill", "client|pause", "client|unpause", "cluster",
             "command", "commandlog", "config", "debug", "failover", "lastsave", "latency", "lolwut", "memory", "migrate",
             "module", "monitor", "pfdebug", "pfselftest", "psync", "replconf", "replicaof", "save", "shutdown", "slaveof",
-            "slowlog", "sync");
+            "slowlog", "sync", "trimslots", "xidmprecord");
 
     private CommandCheck() {}
 

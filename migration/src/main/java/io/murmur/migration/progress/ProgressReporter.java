@@ -38,7 +38,6 @@ public final class ProgressReporter implements AutoCloseable {
     }
 
     /** Prints the progress until this reporter is closed. */
-    @SuppressWarnings("FutureReturnValueIgnored")
     public void start() {
         timer.scheduleWithFixedDelay(
                 () -> sample(System.nanoTime()), 0, SAMPLE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);

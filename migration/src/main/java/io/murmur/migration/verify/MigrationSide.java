@@ -3,7 +3,7 @@ package io.murmur.migration.verify;
 import io.murmur.migration.data.Dataset;
 
 /**
- * The origin or the replica of a migration, for reading.
+ * The origin or the replica of a migration.
  *
  * @param name "Redis" or "Murmur"
  */

@@ -42,6 +42,7 @@ public final class Verifier {
     /** The keys that mismatched, and wait for an exact comparison. */
     private final Set<DatabaseKey> suspects = new LinkedHashSet<>();
 
+    private boolean repairs;
     private long clockOffsetMillis;
     private long printedNanos;
     private long keys;
@@ -60,8 +61,13 @@ public final class Verifier {
         this.out = out;
     }
 
-    /** Compares everything, and prints a summary. Returns true if all keys were compared and are equal. */
-    public boolean verify() throws IOException, InterruptedException {
+    /**
+     * Compares everything, and prints a summary. Returns true if all keys were compared and were equal.
+     *
+     * @param repair whether the keys that differ are copied again
+     */
+    public boolean verify(boolean repair) throws IOException, InterruptedException {
+        repairs = repair;
         follower.run(Follower::drain);
         compareAll(key -> {
             if (++notCompared <= MAX_PRINTED_KEYS) {
@@ -136,9 +142,12 @@ public final class Verifier {
             Map<DatabaseKey, String> found = new LinkedHashMap<>();
             follower.run(paused -> paused.inspect(List.copyOf(suspects), states -> {
                 found.putAll(mismatches(states));
+                if (repairs) {
+                    replica.dataset().write(states.stream().filter(state -> found.containsKey(state.key())).toList());
+                }
                 states.forEach(state -> suspects.remove(state.key()));
             }));
-            found.forEach(this::report);
+            found.forEach((key, difference) -> report(key, difference + (repairs ? "; copied again" : "")));
         }
         suspects.forEach(onChanging);
         suspects.clear();

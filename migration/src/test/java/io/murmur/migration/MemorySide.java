@@ -1,0 +1,112 @@
+package io.murmur.migration;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.murmur.migration.data.DatabaseKey;
+import io.murmur.migration.data.Dataset;
+import io.murmur.migration.data.KeyState;
+import io.murmur.migration.verify.Metadata;
+import io.murmur.migration.verify.MigrationSide;
+import io.murmur.redis.rdb.RedisValue;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** One side of a migration in memory. Lists count as large values. Thread-safe. */
+final class MemorySide implements Dataset, Metadata {
+    private final Map<DatabaseKey, KeyState> states = new ConcurrentHashMap<>();
+    private final Map<String, String> libraries = new ConcurrentHashMap<>();
+    private final List<DatabaseKey> reads = new CopyOnWriteArrayList<>();
+    private volatile Runnable afterScan = () -> {};
+    private volatile long clockOffsetMillis;
+
+    static DatabaseKey key(String name) {
+        return new DatabaseKey(0, name.getBytes(UTF_8));
+    }
+
+    static KeyState string(String name, String value) {
+        return new KeyState(key(name), new RedisValue.Text(value.getBytes(UTF_8)), RedisValue.Field.NEVER);
+    }
+
+    static KeyState list(String name, int length) {
+        return new KeyState(
+                key(name), new RedisValue.Elements(Collections.nCopies(length, new byte[1])), RedisValue.Field.NEVER);
+    }
+
+    MigrationSide named(String name) {
+        return new MigrationSide(name, this, this);
+    }
+
+    void put(KeyState state) {
+        states.compute(state.key(), (key, old) -> state.value() == null ? null : state);
+    }
+
+    KeyState get(DatabaseKey key) {
+        return states.getOrDefault(key, KeyState.absent(key));
+    }
+
+    /** Returns the keys whose values were read, in order. */
+    List<DatabaseKey> reads() {
+        return reads;
+    }
+
+    void afterScan(Runnable action) {
+        afterScan = action;
+    }
+
+    void setClockOffset(Duration offset) {
+        clockOffsetMillis = offset.toMillis();
+    }
+
+    @Override
+    public void scan(KeyHandler handler) throws IOException, InterruptedException {
+        handler.accept(List.copyOf(states.keySet()));
+        afterScan.run();
+    }
+
+    @Override
+    public List<KeyState> read(List<DatabaseKey> keys) {
+        reads.addAll(keys);
+        return keys.stream().map(this::get).toList();
+    }
+
+    @Override
+    public void write(List<KeyState> written) {
+        written.forEach(this::put);
+    }
+
+    @Override
+    public List<DatabaseKey> missing(List<DatabaseKey> keys) {
+        return keys.stream().filter(key -> !states.containsKey(key)).toList();
+    }
+
+    @Override
+    public Map<DatabaseKey, String> summarizeLarge(List<DatabaseKey> keys) {
+        Map<DatabaseKey, String> summaries = new HashMap<>();
+        for (DatabaseKey key : keys) {
+            if (get(key).value() instanceof RedisValue.Elements list) {
+                summaries.put(key, "list " + list.elements().size());
+            }
+        }
+        return summaries;
+    }
+
+    /** Returns the modifiable libraries. */
+    @Override
+    public Map<String, String> libraries() {
+        return libraries;
+    }
+
+    @Override
+    public long clockOffsetMillis() {
+        return clockOffsetMillis;
+    }
+
+    @Override
+    public void close() {}
+}
