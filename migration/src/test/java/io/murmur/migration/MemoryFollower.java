@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** A follower that lags as much as it may: it applies changes only in {@link #drain} and {@link #inspect}. */
@@ -58,7 +59,7 @@ final class MemoryFollower implements Follower {
     @Override
     public void step() throws IOException {
         hook.before("step");
-        Thread.yield();
+        LockSupport.parkNanos(1_000_000);
     }
 
     @Override
