@@ -198,13 +198,13 @@ public final class MigrateCommand extends Subcommand {
             if (stopped.getCount() > 0) {
                 runner.interrupt();
                 Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT);
+                output.println("stopped; the same command resumes the migration");
             }
         }));
         try {
             migration.run();
             return 0;
         } catch (InterruptedException e) {
-            output.println("stopped; the same command resumes the migration");
             return 1;
         } finally {
             stopped.countDown();

@@ -149,9 +149,9 @@ public final class MigrationCheck {
         } catch (ErrorReplyException e) {
             report.warning(command + " LIST failed, so it was not checked: " + e.getMessage());
         }
-        // Valkey 9.1 lists its Lua interpreter as a module.
+        // Valkey 9.1 and Redis 8 always list these. The keys and commands of vector sets are checked like any others.
         if (command.equals("MODULE")) {
-            names.remove("lua");
+            names.removeAll(Set.of("lua", "vectorset"));
         }
         if (!names.isEmpty()) {
             onNames.accept(String.join(", ", names));
