@@ -16,6 +16,7 @@ import io.murmur.migration.target.MurmurDataset;
 import io.murmur.migration.target.MurmurTarget;
 import io.murmur.model.Database;
 import io.murmur.model.Slots;
+import io.murmur.redis.rdb.RdbDialect;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -379,6 +380,8 @@ public final class PsyncFollower implements Follower {
     private final class Effects implements StreamApplier.Listener {
         private final SyncState state;
 
+        private @Nullable RdbDialect dialect;
+
         Effects(SyncState state) {
             this.state = state;
         }
@@ -387,6 +390,16 @@ public final class PsyncFollower implements Follower {
         public void changed(List<DatabaseKey> keys) {
             changes.incrementAndGet();
             keys.forEach(listener);
+        }
+
+        @Override
+        public boolean sendsEntriesRead(ShardStream stream) throws IOException {
+            if (dialect == null) {
+                try (RedisConnection master = source.connect(stream.master())) {
+                    dialect = RdbDialect.of(RedisConnection.fields(master.call("INFO", "server")));
+                }
+            }
+            return dialect != RdbDialect.REDIS_7_0 && dialect != RdbDialect.REDIS_7_2;
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.murmur.migration.psync;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.migration.data.DatabaseKey;
+import io.murmur.migration.redis.RedisConnection;
 import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,8 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param arguments including the name; not copied
  */
 record SourceCommand(int database, String name, byte[][] arguments) {
-    /** Commands that change no data. Messages are not stored, and their subscribers still use the source. */
-    private static final Set<String> WITHOUT_EFFECT = Set.of("ping", "replconf", "publish", "spublish", "script");
+    /**
+     * Commands that change no data. Messages are not stored, and their subscribers still use the source. The last two
+     * concern only idempotent stream producers, which Murmur does not have.
+     */
+    private static final Set<String> WITHOUT_EFFECT =
+            Set.of("ping", "replconf", "publish", "spublish", "script", "xcfgset", "xidmprecord");
 
     /** Commands without keys, which a Murmur transaction cannot contain. */
     private static final Set<String> KEYLESS =
@@ -85,9 +90,30 @@ record SourceCommand(int database, String name, byte[][] arguments) {
         return slots;
     }
 
-    /** Returns whether the result depends on keys that the command does not name. */
-    boolean readsUnnamedKeys() {
-        return name.equals("sort") && (indexOf("by", 2) >= 0 || indexOf("get", 2) >= 0);
+    /** Returns whether this command can have another effect in Murmur than it had in the source. */
+    boolean mayDiverge() {
+        return switch (name) {
+            // These options read keys that the command does not name, and which may be stale.
+            case "sort" -> indexOf("by", 2) >= 0 || indexOf("get", 2) >= 0;
+            // Redis 8.8 replaces an approximate MINID with the first remaining entry, although ACKED leaves gaps.
+            case "xadd", "xtrim" -> indexOf("acked", 2) >= 0 && indexOf("minid", 2) >= 0;
+            default -> false;
+        };
+    }
+
+    /**
+     * Returns the command that resets a group's count of read entries after a delivery, or null if this is no delivery.
+     * Redis 7 does not send the new count. Without one, the group's lag is computed from its last delivered entry.
+     */
+    @Nullable
+    SourceCommand entriesReadReset() {
+        if (!name.equals("xclaim") || !word(size() - 2).equals("lastid")) {
+            return null;
+        }
+        return of(
+                database,
+                RedisConnection.command(
+                        "XGROUP", "SETID", arguments[1], arguments[2], arguments[size() - 1], "ENTRIESREAD", -1));
     }
 
     /** Returns the form of this command that Murmur accepts from a client, or null if it changes nothing. */

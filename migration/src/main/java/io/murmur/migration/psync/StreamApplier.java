@@ -51,6 +51,9 @@ final class StreamApplier {
         /** Receives the keys of a command, even if it was ignored because its slot is moving. */
         void changed(List<DatabaseKey> keys);
 
+        /** Returns whether a stream says how many entries each consumer group has read. */
+        boolean sendsEntriesRead(ShardStream stream) throws IOException;
+
         /** Applies a command without keys. After a failure, it may receive the same command again. */
         void applyKeyless(ShardStream stream, SourceCommand command) throws IOException, InterruptedException;
     }
@@ -215,6 +218,10 @@ final class StreamApplier {
                     listener.changed(included);
                 } else if (!included.isEmpty()) {
                     changes.add(new Change(command, keys));
+                    SourceCommand reset = command.entriesReadReset();
+                    if (reset != null && !listener.sendsEntriesRead(stream)) {
+                        changes.add(new Change(reset, keys));
+                    }
                 }
             }
         }
@@ -303,7 +310,7 @@ final class StreamApplier {
     private void record(Change change, long nowMillis) {
         List<DatabaseKey> included = included(change.keys());
         state.staleKeys().applied(change.command(), change.keys(), nowMillis);
-        if (included.size() < change.keys().size() || change.command().readsUnnamedKeys()) {
+        if (included.size() < change.keys().size() || change.command().mayDiverge()) {
             state.staleKeys().addAll(included);
         }
         listener.changed(included);
