@@ -265,6 +265,13 @@ class RedisSourcesTest {
             dataset.write(List.of(KeyState.absent(moved)));
             assertThat(dataset.absentKeys(keys)).containsExactly(moved);
 
+            // The last master refuses to pause, so the first one is resumed.
+            redis.run(from, "ACL SETUSER " + RedisDeployment.USER + " -client|pause");
+            assertThatThrownBy(() -> new SourcePause(source).pause(Duration.ofHours(1)))
+                    .hasMessageContaining("rule +client|pause");
+            assertThat(redis.run(to, "PUBLISH channel message")).isEqualTo("0");
+            redis.run(from, "ACL SETUSER " + RedisDeployment.USER + " +client|pause");
+
             int replica = redis.replicaOf(from);
             assertThatThrownBy(() -> dataset.readAtOffsets(local(replica), keys)).hasMessageContaining("a master");
             new SourcePause(source).pause(Duration.ofHours(1));
