@@ -197,8 +197,8 @@ public final class MigrateCommand extends Subcommand {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             if (stopped.getCount() > 0) {
                 runner.interrupt();
-                Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT);
-                output.println("stopped; the same command resumes the migration");
+                boolean hasStopped = Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT);
+                output.println("stopped" + (hasStopped ? "" : " with a request in flight") + "; the same command resumes the migration");
             }
         }));
         try {

@@ -6,8 +6,10 @@ import java.io.PrintWriter;
 public final class MigrationOutput {
     private static final String ERASE_LINE = "\r\033[2K";
 
-    /** Turns line wrapping off for one line, because only the last row of a wrapped line could be erased. */
-    private static final String WITHOUT_WRAPPING = "\033[?7l%s\033[?7h";
+    /** The progress line is not wrapped, because only the last row of a wrapped line could be erased. */
+    private static final String WRAPPING_OFF = "\033[?7l";
+
+    private static final String WRAPPING_ON = "\033[?7h";
 
     private final PrintWriter out;
     private final boolean isTerminal;
@@ -26,7 +28,7 @@ public final class MigrationOutput {
     /** Prints the progress line in a terminal, and otherwise only if {@code isLogged} is set. */
     synchronized void progress(String line, boolean isLogged) {
         if (isTerminal) {
-            out.print(ERASE_LINE + WITHOUT_WRAPPING.formatted(line));
+            out.print(ERASE_LINE + WRAPPING_OFF + line + WRAPPING_ON);
             out.flush();
         } else if (isLogged) {
             println(line);
