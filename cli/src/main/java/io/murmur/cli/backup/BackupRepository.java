@@ -328,7 +328,8 @@ public final class BackupRepository {
                 }
             }
             if (!damaged.isEmpty()) {
-                throw new IOException("nothing was restored or exported: " + damaged + " are damaged or missing; " + REMEDY);
+                throw new IOException(
+                        "nothing was restored or exported: " + damaged + " are damaged or missing; " + REMEDY);
             }
             try (FileDisk disk = FileDisk.open(stagingDirectory);
                     BackupSsTables opened = BackupSsTables.open(

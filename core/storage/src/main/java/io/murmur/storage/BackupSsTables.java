@@ -96,8 +96,8 @@ public final class BackupSsTables implements AutoCloseable {
             throws IOException, InterruptedException {
         try {
             MergingIterator merged = new MergingIterator(tables.stream()
-                    .<Iterator<SsTable.LazyEntry>>map(table ->
-                            Iterators.filter(entries.apply(table), entry -> ownership.owns(table.number(), entry.key())))
+                    .<Iterator<SsTable.LazyEntry>>map(table -> Iterators.filter(
+                            entries.apply(table), entry -> ownership.owns(table.number(), entry.key())))
                     .toList());
             while (merged.hasNext()) {
                 KeyedCell entry = merged.next();

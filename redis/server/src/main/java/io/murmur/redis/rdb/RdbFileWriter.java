@@ -49,7 +49,8 @@ public final class RdbFileWriter {
         if (source.contains("server.register_function") && !source.contains("local server")) {
             if (dialect != RdbDialect.VALKEY_9) {
                 throw new DumpException("the function library '"
-                        + source.lines().findFirst().orElse("") + "' calls server.register_function, which Redis lacks");
+                        + source.lines().findFirst().orElse("")
+                        + "' calls server.register_function, which Redis lacks");
             }
             out.require(dialect);
         }

@@ -123,7 +123,8 @@ class ExportTest {
         run("HSET paged-hash" + repeat(ELEMENTS, i -> " f" + i + " " + i) + "; PEXPIREAT paged-hash $T");
         run("HSET fields:paged" + repeat(600, i -> " f" + i + " " + i));
         run("HPEXPIREAT fields:paged $T FIELDS 300" + repeat(300, i -> " f" + i));
-        redis.call("EVAL", "for i = 1, ARGV[1] do redis.call('XADD', KEYS[1], i, 'n', i) end", "1", "paged-stream", "" + ELEMENTS);
+        String addEntries = "for i = 1, ARGV[1] do redis.call('XADD', KEYS[1], i, 'n', i) end";
+        redis.call("EVAL", addEntries, "1", "paged-stream", "" + ELEMENTS);
         run("""
                 XGROUP CREATE paged-stream group 0; XREADGROUP GROUP group alice COUNT 100 STREAMS paged-stream >
                 XREADGROUP GROUP group bob COUNT 1050 STREAMS paged-stream >; XCLAIM paged-stream group alice 0 600
@@ -269,7 +270,10 @@ class ExportTest {
         try (OriginalRedis server = start(release, folder);
                 RespClient client = server.client()) {
             Map<String, String> info = new HashMap<>();
-            client.run("INFO server").lines().map(line -> line.split(":", 2)).forEach(pair -> info.put(pair[0], pair[pair.length - 1]));
+            client.run("INFO server")
+                    .lines()
+                    .map(line -> line.split(":", 2))
+                    .forEach(pair -> info.put(pair[0], pair[pair.length - 1]));
             RdbDialect dialect = RdbDialect.of(info);
 
             assertRestores(client, dialect, "stream", "XRANGE stream - +", "XPENDING stream first");

@@ -63,7 +63,7 @@ class LargeExportTest {
                         "--temp-folder=" + folder,
                         "--http=127.0.0.1:" + cluster.httpPort(0));
             }
-            assertThat(Files.size(ExportTest.dump(folder))).isGreaterThan(4L * HEAP_MIB << 20);
+            assertThat(Files.size(ExportTest.dump(folder))).isGreaterThan((4L * HEAP_MIB) << 20);
             for (RedisRelease release : List.of(RedisRelease.REDIS_8_8, RedisRelease.VALKEY_9_1)) {
                 try (OriginalRedis server = ExportTest.start(release, folder);
                         RespClient client = server.client()) {
