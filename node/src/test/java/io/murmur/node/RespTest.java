@@ -198,6 +198,12 @@ class RespTest {
     }
 
     @Test
+    void waitAofReportsTheReplicasThatHaveFsynced() throws Exception {
+        client.run("SET durable 1");
+        assertThat(client.run("WAITAOF 1 0 0")).matches("\\[1, \\d]");
+    }
+
+    @Test
     void rejectsUnknownAndUnsupportedCommands() throws Exception {
         assertThat(client.run("ARSET a 0 v"))
                 .isEqualTo("(error) ERR unknown command 'arset': arrays are not supported; use a list or a hash");

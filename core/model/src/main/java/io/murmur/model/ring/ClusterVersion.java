@@ -13,7 +13,8 @@ public final class ClusterVersion {
     /**
      * The version of release 0.2.0. It adds the cluster-mode Redis ports to gossip, the listing of scripts, paged
      * strings, and the fallbacks of large collections. Promises also carry a replica's acknowledged cells, and prepare
-     * requests a priority. A listing or a count can cover several partitions.
+     * requests a priority. A listing or a count can cover several partitions. A consumer group can index its pending
+     * entries by delivery time.
      */
     public static final int V5 = 5;
 
