@@ -261,6 +261,21 @@ class CollectionViewsTest {
     }
 
     @Test
+    void javaWorkerReceivesMessageThatRedisWorkerReleased() throws Exception {
+        queue.send("first");
+        String second = queue.send("second");
+        assertThat(queue.receive(HOUR)).isPresent();
+        for (String mode : List.of("SILENT", "FATAL")) {
+            redis.run("XREADGROUP GROUP workers w STREAMS queue >");
+            redis.run("XNACK queue workers " + mode + " IDS 1 " + second);
+
+            QueueMessage<String> message = queue.receive(Duration.ZERO).orElseThrow();
+            assertThat(message.id()).isEqualTo(second);
+            assertThat(message.deliveryCount()).isGreaterThan(1);
+        }
+    }
+
+    @Test
     void acknowledgesUnreadableMessageButKeepsItForOtherGroups() throws Exception {
         redis.run("XGROUP CREATE queue audit 0 MKSTREAM");
         String id = text("XADD queue * payload body");

@@ -114,7 +114,8 @@ final class QueueOperations {
             workers.acknowledge(previous.id());
             return Optional.empty();
         }
-        long deliveryCount = previous.deliveryCount() + 1;
+        // XNACK can lower the count to 0, but only a first delivery may have the count 1.
+        long deliveryCount = Math.max(2, previous.nextDeliveryCount());
         workers.assign(new PendingEntry(entry.id(), RECEIVED, nowMillis, deliveryCount));
         return Optional.of(message(entry, deliveryCount));
     }
@@ -123,10 +124,12 @@ final class QueueOperations {
     private List<PendingEntry> redeliverable(ConsumerGroup workers, long limit) {
         long visibilityMillis = arguments.parameter(1, 1, Long.MAX_VALUE);
         List<PendingEntry> due = new ArrayList<>(workers.pending(StreamId.MIN, StreamId.MAX, limit, RELEASED));
+        due.addAll(workers.released(limit - due.size()));
         Iterator<PendingEntry> pending = workers.pending(StreamId.MIN, StreamId.MAX, null);
         while (due.size() < limit && pending.hasNext()) {
             PendingEntry delivery = pending.next();
-            if (nowMillis - delivery.deliveredMillis() >= visibilityMillis && !isOwnedBy(delivery, RELEASED)) {
+            boolean isReleased = delivery.isReleased() || isOwnedBy(delivery, RELEASED);
+            if (nowMillis - delivery.deliveredMillis() >= visibilityMillis && !isReleased) {
                 due.add(delivery);
             } else if (delivery.deliveryCount() == 1 && isOwnedBy(delivery, RECEIVED)) {
                 // First deliveries happen in the order of the IDs, so all later entries were delivered more recently.
