@@ -21,6 +21,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -38,8 +39,12 @@ import org.jspecify.annotations.Nullable;
  * precedes the notification or sees the change. If that takes longer than {@link #REPORT_RETENTION}, for example
  * because a replica is down, the listener is notified anyway, and again for each replica that reports later.
  *
+ * <p>For client-side caches, a notified version is remembered until all replicas have reported it, for about
+ * {@link #SILENCE_TIMEOUT} at most. The report of a slow replica would otherwise look like a new change.
+ *
  * <p>A clear writes one range tombstone per partition. The listener is notified once: when the clear ends if this node
- * coordinates it, and otherwise when no read can miss any of them. It waits at most {@link #REPORT_RETENTION}.
+ * coordinates it, and otherwise when no read can miss any of them. It waits at most {@link #SILENCE_TIMEOUT} in the
+ * first case, and {@link #REPORT_RETENTION} in the second.
  *
  * <p>Reports are numbered. If one is missing, or a replica is silent for {@link #SILENCE_TIMEOUT} or resumes reporting,
  * the listener is notified that any key may have changed. This bounds how long a client caches a stale value.
@@ -88,7 +93,7 @@ public final class ChangeTracker {
     private final Set<String> caches = new TreeSet<>();
     private final ReportSubscription subscription;
     private final List<Runnable> waiting = new ArrayList<>();
-    private final Map<Key, KeyReports> reports = new LinkedHashMap<>();
+    private final SequencedMap<Key, KeyReports> reports = new LinkedHashMap<>();
     private final ReportedReads reads;
 
     /** By cache, the clears of which the listener has not been notified yet. */
@@ -281,6 +286,9 @@ public final class ChangeTracker {
             if (keyReports == null) {
                 continue;
             }
+            if (keyReports.newestPending() == null && keyReports.needsNotification(change.version())) {
+                restartRetention(change.key(), keyReports, now);
+            }
             // Until the subscription is established, a replica's stream may restart unnoticed.
             boolean retainsCell = isOpen && cellBytes < MAX_CELL_BYTES;
             cellBytes -= keyReports.cellBytes();
@@ -289,11 +297,27 @@ public final class ChangeTracker {
             Version versionToNotify =
                     keyReports.newestPending() == null ? null : versionToNotify(change.key(), keyReports);
             if (versionToNotify != null) {
-                keyReports.markNotified(versionToNotify);
+                markNotified(change.key(), keyReports, versionToNotify, now);
                 notifications.add(new Change(change.key(), versionToNotify));
             }
         }
         notifyListener(notifications);
+    }
+
+    private void markNotified(Key key, KeyReports keyReports, Version version, long nowNanos) {
+        keyReports.markNotified(version, nowNanos);
+        restartRetention(key, keyReports, nowNanos);
+    }
+
+    /**
+     * Retains a key's reports for another {@link #REPORT_RETENTION}, because discarding some reports of a change causes
+     * a second notification. Does nothing for change feeds, whose reports contain cells and take more memory.
+     */
+    private void restartRetention(Key key, KeyReports keyReports, long nowNanos) {
+        if (!isForChangeFeed) {
+            keyReports.restartRetention(nowNanos);
+            reports.putLast(key, keyReports);
+        }
     }
 
     /** Returns the reports of a key, creating the entry if needed. May return null while this node has no ring. */
@@ -402,12 +426,11 @@ public final class ChangeTracker {
             return;
         }
         List<Change> notifications = new ArrayList<>();
+        long now = environment.clock().monotonicNanos();
         for (Written write : writes) {
-            KeyReports keyReports = mayBeMissed(write)
-                    ? null
-                    : reportsOf(write.key(), environment.clock().monotonicNanos());
+            KeyReports keyReports = mayBeMissed(write) ? null : reportsOf(write.key(), now);
             if (keyReports != null && keyReports.needsNotification(write.version())) {
-                keyReports.markNotified(write.version());
+                markNotified(write.key(), keyReports, write.version(), now);
                 notifications.add(new Change(write.key(), write.version()));
             }
         }
@@ -473,7 +496,8 @@ public final class ChangeTracker {
         }
         expireReports(now);
         clears.entrySet().stream()
-                .filter(clear -> now - clear.getValue().sinceNanos() >= REPORT_RETENTION.toNanos())
+                .filter(clear -> now - clear.getValue().sinceNanos()
+                        >= (ownClears.contains(clear.getKey()) ? SILENCE_TIMEOUT : REPORT_RETENTION).toNanos())
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(this::notifyClear);
@@ -488,6 +512,7 @@ public final class ChangeTracker {
      */
     private void expireReports(long now) {
         List<Change> overdue = new ArrayList<>();
+        Map<Key, KeyReports> retained = new LinkedHashMap<>();
         Iterator<Map.Entry<Key, KeyReports>> eldest = reports.entrySet().iterator();
         while (eldest.hasNext()) {
             Map.Entry<Key, KeyReports> entry = eldest.next();
@@ -500,8 +525,17 @@ public final class ChangeTracker {
             Version newest = keyReports.newestPending();
             if (newest != null) {
                 overdue.add(new Change(entry.getKey(), newest));
+            } else if (!isForChangeFeed && awaitsSlowReplica(keyReports, now)) {
+                retained.put(entry.getKey(), keyReports);
             }
         }
+        retained.forEach((key, keyReports) -> restartRetention(key, keyReports, now));
         notifyListener(overdue);
+    }
+
+    /** Returns whether a reachable replica has yet to report a version of which the listener was recently notified. */
+    private boolean awaitsSlowReplica(KeyReports keyReports, long nowNanos) {
+        Version notified = keyReports.notifiedAfter(nowNanos - SILENCE_TIMEOUT.toNanos());
+        return notified != null && replicasWithout(keyReports, notified, keyReports.plan()) != 0;
     }
 }

@@ -18,14 +18,16 @@ final class KeyReports {
 
     private static final int INITIAL_CAPACITY = 3;
 
-    /** When the first report came, on the monotonic clock. */
-    private final long sinceNanos;
+    /** When the current retention period began, on the monotonic clock. */
+    private long sinceNanos;
 
     /** The key's replicas, according to the ring at the time of the last report. */
     private ReplicaPlan plan;
 
     /** The newest version of which the listener has been notified. */
     private @Nullable Version notified;
+
+    private long notifiedNanos;
 
     private NodeId[] replicas = new NodeId[INITIAL_CAPACITY];
     private Version[] versions = new Version[INITIAL_CAPACITY];
@@ -46,9 +48,13 @@ final class KeyReports {
         this.plan = plan;
     }
 
-    /** Returns the nanoseconds since the first report. */
+    /** Returns the nanoseconds since the current retention period began. */
     long ageNanos(long nowNanos) {
         return nowNanos - sinceNanos;
+    }
+
+    void restartRetention(long nowNanos) {
+        sinceNanos = nowNanos;
     }
 
     ReplicaPlan plan() {
@@ -66,8 +72,15 @@ final class KeyReports {
     }
 
     /** Records that the listeners have been notified of {@code version}. */
-    void markNotified(Version version) {
+    void markNotified(Version version, long nowNanos) {
         notified = version;
+        notifiedNanos = nowNanos;
+    }
+
+    /** Returns the version of the last notification if that came after the given monotonic time, otherwise null. */
+    @Nullable
+    Version notifiedAfter(long nanos) {
+        return notifiedNanos - nanos > 0 ? notified : null;
     }
 
     /**

@@ -159,6 +159,53 @@ class ChangeTrackerTest {
     }
 
     @Test
+    void notifiesOnceIfEarlierChangeExpiresBetweenReports() {
+        List.of(SELF, SECOND, THIRD).forEach(replica -> report(replica, KEY, FIRST));
+        time.advance(ChangeTracker.REPORT_RETENTION.minusMillis(50));
+        report(SECOND, KEY, NEXT);
+        time.advance(Duration.ofMillis(200));
+        assertThat(events).containsExactly("changed 1");
+
+        report(THIRD, KEY, NEXT);
+        report(SELF, KEY, NEXT);
+        pass(Duration.ofSeconds(5), SELF, SECOND, THIRD);
+        assertThat(events).containsExactly("changed 1", "changed 2");
+    }
+
+    @Test
+    void notifiesLocalWriteOnceIfEarlierChangeExpiresBeforeItsReports() {
+        List.of(SELF, SECOND, THIRD).forEach(replica -> report(replica, KEY, FIRST));
+        time.advance(ChangeTracker.REPORT_RETENTION.minusMillis(50));
+        tracker.written(List.of(new ChangeTracker.Written(KEY, NEXT, 2)));
+        time.advance(Duration.ofMillis(200));
+
+        List.of(SELF, SECOND, THIRD).forEach(replica -> report(replica, KEY, NEXT));
+        assertThat(events).containsExactly("changed 1", "changed 2");
+    }
+
+    @Test
+    void ignoresReportOfSlowReplica() {
+        report(SELF, KEY, FIRST);
+        report(SECOND, KEY, FIRST);
+        pass(Duration.ofMillis(2500), SELF, SECOND);
+
+        report(THIRD, KEY, FIRST);
+        pass(Duration.ofSeconds(5), SELF, SECOND, THIRD);
+        assertThat(events).containsExactly("changed 1");
+    }
+
+    @Test
+    void forgetsChangeThatReplicaDoesNotReportInTime() {
+        report(SELF, KEY, FIRST);
+        report(SECOND, KEY, FIRST);
+        pass(ChangeTracker.SILENCE_TIMEOUT.plusSeconds(1), SELF, SECOND, THIRD);
+
+        report(THIRD, KEY, FIRST);
+        pass(Duration.ofMillis(1500), SELF, SECOND, THIRD);
+        assertThat(events).containsExactly("changed 1", "changed 1");
+    }
+
+    @Test
     void missingReportInvalidatesAllKeys() {
         reports.merge(SECOND, 1L, Long::sum);
         report(SECOND, KEY, FIRST);
@@ -276,13 +323,24 @@ class ChangeTrackerTest {
     }
 
     @Test
+    void waitsLongerForLocalClearThatIsSlow() {
+        tracker.clearStarted("cache");
+        tracker.partitionCleared(new ChangeTracker.Written(rangeTombstones().getFirst(), FIRST, 2));
+        pass(ChangeTracker.SILENCE_TIMEOUT.minusMillis(500), SELF, SECOND, THIRD);
+        assertThat(events).isEmpty();
+
+        pass(Duration.ofSeconds(1), SELF, SECOND, THIRD);
+        assertThat(events).containsExactly("cleared cache");
+    }
+
+    @Test
     void forgetsLocalClearOfDroppedCache() {
         tracker.clearStarted("cache");
         rangeTombstones().forEach(key -> tracker.partitionCleared(new ChangeTracker.Written(key, FIRST, 2)));
         caches.adopt(Layouts.ring(3).withCaches(List.of(ShardTestBench.CACHE), List.of("cache")));
         tracker.clearEnded("cache");
         caches.adopt(Layouts.ring(3).withCaches(List.of(ShardTestBench.CACHE), List.of()));
-        pass(Duration.ofSeconds(2), SELF, SECOND, THIRD);
+        pass(ChangeTracker.SILENCE_TIMEOUT.plusSeconds(1), SELF, SECOND, THIRD);
         events.clear();
 
         rangeTombstones().forEach(key -> List.of(SECOND, THIRD).forEach(replica -> report(replica, key, FIRST)));
