@@ -2,8 +2,12 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.fixtures.RespClient;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
@@ -137,6 +141,29 @@ class KeyTrackingTest {
         assertThat(reader.run("EXEC")).isEqualTo("[\"2\"]");
         writer.run("SET {t}a 3");
         assertThat(reader.receive()).isEqualTo(invalidation("{t}a"));
+    }
+
+    @Test
+    void doesNotInvalidateChangeThatTransactionAlreadySaw() throws Exception {
+        writer.run("MSET a 1 b 2");
+        reader.run("CLIENT TRACKING ON");
+        reader.run("MULTI");
+        reader.run("INCR a");
+        reader.run("GET b");
+        assertThat(reader.run("EXEC")).isEqualTo("[2, \"2\"]");
+
+        notifyOfOldChange("b");
+        assertThat(reader.run("SET other 1")).isEqualTo("OK");
+        assertThat(reader.run("PING")).isEqualTo("PONG");
+
+        writer.run("SET b 3");
+        assertThat(reader.receive()).isEqualTo(invalidation("b"));
+    }
+
+    /** Makes the reader's node notice a change late. Its notification precedes the reply to the reader's next write. */
+    private void notifyOfOldChange(String key) {
+        ChangeTracker.Written old = new ChangeTracker.Written(Key.of(cache, key), Version.before(1), 3);
+        cluster.node("b").engine().withChangeTracker(tracker -> tracker.written(List.of(old)));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.murmur.datatypes.page.Workers;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -16,6 +17,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.TrackingState;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Presents the body of a transaction or script to the engine, which runs it until it commits.
@@ -94,7 +97,7 @@ final class StagedCall<R>
             return new Outcome<>(run.writtenKeys(), callback -> {
                 staged.afterCommit().forEach(Runnable::run);
                 if (call.session().tracking().options() != null) {
-                    run.keys().forEach(key -> call.session().tracking().expires(key, staged.liveCell(key)));
+                    run.keys().forEach(key -> recordForTracking(run, key, staged.liveCell(key)));
                 }
                 callback.accept(result);
             });
@@ -105,6 +108,20 @@ final class StagedCall<R>
             // The error is valid only if the reads are, so it takes a commit too.
             run.discardWrites();
             return new Outcome<>(List.of(), callback -> call.reply(error.reply()));
+        }
+    }
+
+    /**
+     * Records the version and the expiry of a key that a committed run has used. A run with one key may be part of a
+     * Paxos batch, whose intermediate values all have the version of the last one, so its version is unknown.
+     */
+    private void recordForTracking(TransactionRun run, Key key, Cell.@Nullable Live cell) {
+        TrackingState tracking = call.session().tracking();
+        if (run.keys().size() > 1 && run.written(key) == null) {
+            tracking.readVersion(key, run.get(key).version(), cell);
+        } else {
+            tracking.forget(key);
+            tracking.expires(key, cell);
         }
     }
 

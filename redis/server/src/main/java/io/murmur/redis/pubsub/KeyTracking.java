@@ -22,9 +22,13 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -37,11 +41,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyTracking implements ChangeBackend.Listener, TrackingState.Table {
 
+    /**
+     * How long this node stays subscribed to changes after the last connection has stopped tracking. A new subscription
+     * takes a round trip, and mistakes a slow replica's reports of earlier writes for new changes.
+     */
+    static final long UNSUBSCRIBE_DELAY_MILLIS = 3000;
+
     private static final long DEFAULT_MAX_KEYS = 1_000_000;
 
     private static final long[] NO_READERS = {};
 
-    /** When a key has this many readers, disconnected readers are pruned before another is added. */
+    /** When a key has this many readers, those that have stopped tracking are pruned before another is added. */
     private static final int READER_PRUNE_THRESHOLD = 8;
 
     private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(ISO_8859_1);
@@ -49,12 +59,16 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private final ChangeBackend tracker;
     private final Clients clients;
     private final BiFunction<ClientSession, byte[], CacheSettings> cacheOf;
-    private final Map<Long, ClientSession> sessions = new ConcurrentHashMap<>();
+    private final AtomicLong lastRegistrationId = new AtomicLong();
+    private final Map<Long, Registration> registrations = new ConcurrentHashMap<>();
 
-    /** The key prefixes of each connection in {@code BCAST} mode, by client id. */
-    private final Map<Long, List<byte[]>> prefixes = new ConcurrentHashMap<>();
+    /** The registrations in {@code BCAST} mode. */
+    private final Set<Registration> broadcasts = ConcurrentHashMap.newKeySet();
 
-    /** The ids of the connections that have read each key since its last invalidation. */
+    /** The number of invalidation tasks that each event loop has not completed yet. */
+    private final Map<Executor, AtomicInteger> pendingTasks = new ConcurrentHashMap<>();
+
+    /** The ids of the registrations that have read each key since its last invalidation. */
     private final Map<Key, long[]> readers = new ConcurrentHashMap<>();
 
     private final Set<String> caches = ConcurrentHashMap.newKeySet();
@@ -70,6 +84,32 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private final Map<Key, Long> expiring = new HashMap<>();
 
     private final AtomicLong maxKeys = new AtomicLong(DEFAULT_MAX_KEYS);
+
+    /** Whether the last tracking connection has stopped since the previous {@link #expireAndTrim}. */
+    private final AtomicBoolean hasBecomeIdle = new AtomicBoolean();
+
+    /** When to unsubscribe if no connection is tracking then. Used only by {@link #expireAndTrim}. */
+    private long unsubscribeAtMillis = Long.MAX_VALUE;
+
+    /**
+     * A connection from {@code CLIENT TRACKING ON} to {@code OFF}. Each has a new id, so keys that the connection read
+     * and invalidations that were queued under an earlier one have no effect.
+     */
+    private static final class Registration {
+        final long id;
+        final ClientSession session;
+
+        /** Set on the listener's thread, so that notifications from before the registration do not reach it. */
+        volatile boolean isActive;
+
+        /** The {@code BCAST} prefixes, which are set like {@link #isActive}. */
+        volatile List<byte[]> prefixes = List.of();
+
+        Registration(long id, ClientSession session) {
+            this.id = id;
+            this.session = session;
+        }
+    }
 
     private record ExpiringKey(long atMillis, Key key) {}
 
@@ -104,37 +144,62 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             callback.run();
             return;
         }
-        session.tracking().start(options, this);
-        sessions.put(session.id(), session);
-        Set<String> names = new LinkedHashSet<>(List.of(session.cache().name()));
-        if (options.prefixes() == null) {
-            prefixes.remove(session.id());
-        } else {
-            List<byte[]> keyPrefixes = options.prefixes().stream()
-                    .map(prefix -> prefix.getBytes(ISO_8859_1))
-                    .toList();
-            keyPrefixes.forEach(
-                    prefix -> names.add(cacheOf.apply(session, prefix).name()));
-            prefixes.put(session.id(), keyPrefixes);
+        Registration registration = register(session);
+        session.tracking().start(options, this, registration.id);
+        List<byte[]> prefixes = Objects.requireNonNullElse(options.prefixes(), Set.<String>of()).stream()
+                .map(prefix -> prefix.getBytes(ISO_8859_1))
+                .toList();
+        if (!prefixes.isEmpty()) {
+            broadcasts.add(registration);
         }
+        Set<String> names = new LinkedHashSet<>(List.of(session.cache().name()));
+        prefixes.forEach(prefix -> names.add(cacheOf.apply(session, prefix).name()));
         names.forEach(session.tracking()::trackCache);
-        track(names.iterator(), () -> session.loop().execute(callback));
+        track(registration, names.iterator(), () -> {
+            registration.prefixes = prefixes;
+            registration.isActive = true;
+            session.loop().execute(callback);
+        });
     }
 
-    private void track(Iterator<String> names, Runnable callback) {
-        if (names.hasNext()) {
-            String cache = names.next();
-            caches.add(cache);
-            tracker.track(cache, () -> track(names, callback));
-        } else {
-            callback.run();
-        }
+    /** Returns a connection's registration, which is new unless the connection is already tracking. */
+    private Registration register(ClientSession session) {
+        long current = session.tracking().registrationId();
+        return registrations.computeIfAbsent(
+                current == 0 ? lastRegistrationId.incrementAndGet() : current, id -> new Registration(id, session));
+    }
+
+    /** Tracks the remaining caches, at least one, and then runs the callback on the listener's thread. */
+    private void track(Registration registration, Iterator<String> names, Runnable callback) {
+        String cache = names.next();
+        tracker.track(cache, () -> {
+            // If the connection has closed, this node may have unsubscribed.
+            boolean isRegistered = registrations.containsKey(registration.id);
+            if (isRegistered) {
+                caches.add(cache);
+            }
+            if (isRegistered && names.hasNext()) {
+                track(registration, names, callback);
+            } else {
+                callback.run();
+            }
+        });
     }
 
     @Override
     public void stop(ClientSession session) {
-        prefixes.remove(session.id());
-        if (sessions.remove(session.id()) != null && sessions.isEmpty()) {
+        broadcasts.remove(Objects.requireNonNull(
+                registrations.remove(session.tracking().registrationId())));
+        if (registrations.isEmpty()) {
+            hasBecomeIdle.set(true);
+        }
+    }
+
+    private void unsubscribeIfIdle(long nowMillis) {
+        if (hasBecomeIdle.getAndSet(false)) {
+            unsubscribeAtMillis = nowMillis + UNSUBSCRIBE_DELAY_MILLIS;
+        } else if (nowMillis >= unsubscribeAtMillis) {
+            unsubscribeAtMillis = Long.MAX_VALUE;
             tracker.stopIf(this::clearIfIdle);
         }
     }
@@ -144,7 +209,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      * start of tracking.
      */
     private boolean clearIfIdle() {
-        if (!sessions.isEmpty()) {
+        if (!registrations.isEmpty()) {
             return false;
         }
         readers.clear();
@@ -156,9 +221,9 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         return true;
     }
 
-    /** Returns whether any client tracks keys of a cache. */
+    /** Returns whether this node is subscribed to the changes of a cache. */
     public boolean tracks(String cache) {
-        return !sessions.isEmpty() && caches.contains(cache);
+        return !caches.isEmpty() && caches.contains(cache);
     }
 
     /**
@@ -170,7 +235,9 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         if (writes.isEmpty()) {
             reply.run();
         } else {
-            tracker.written(writes, () -> session.loop().execute(reply));
+            // A redirected invalidation takes two tasks: one for the tracking connection, and one for its target.
+            Runnable complete = () -> session.loop().execute(reply);
+            tracker.written(writes, () -> afterPendingTasks(() -> afterPendingTasks(complete)));
         }
     }
 
@@ -184,18 +251,14 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         }
         boolean tracksKeys = session.tracking().shouldTrack(command.command());
         if (command.command().name().equals("exec")) {
-            session.transaction().queued().forEach(queued -> beforeReading(session, queued, tracksKeys, true));
+            session.transaction().queued().forEach(queued -> beforeReading(session, queued, tracksKeys));
         } else {
-            beforeReading(session, command, tracksKeys, command.command().isScript());
+            beforeReading(session, command, tracksKeys);
         }
     }
 
-    /**
-     * Registers the keys of a read-only command or a script.
-     *
-     * @param isStaged whether the read is part of a transaction or script, which does not report the version read
-     */
-    private void beforeReading(ClientSession session, ResolvedCommand command, boolean tracksKeys, boolean isStaged) {
+    /** Registers the keys of a read-only command or a script. */
+    private void beforeReading(ClientSession session, ResolvedCommand command, boolean tracksKeys) {
         // Register all declared keys of a script in advance. Waiting to see which keys it reads could miss a change.
         if (!command.command().keys().hasKeys()
                 || (command.command().flags().contains(Command.Flag.WRITE)
@@ -211,7 +274,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         if (tracksKeys) {
             for (byte[] bytes : command.keyArguments()) {
                 Key key = new Key(cache, bytes);
-                session.tracking().beforeRead(key, addReader(key, session.id()) && !isStaged);
+                session.tracking().beforeRead(key, addReader(key, session.tracking().registrationId()));
             }
         }
     }
@@ -227,7 +290,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             isFirst[0] = true;
             long[] connected = ids.length < READER_PRUNE_THRESHOLD
                     ? ids
-                    : Arrays.stream(ids).filter(sessions::containsKey).toArray();
+                    : Arrays.stream(ids).filter(registrations::containsKey).toArray();
             long[] updated = Arrays.copyOf(connected, connected.length + 1);
             updated[connected.length] = id;
             return updated;
@@ -274,7 +337,10 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         invalidateAll(null);
     }
 
-    /** Invalidates expired keys and keys that exceed the table's limit. Call it several times per second. */
+    /**
+     * Invalidates expired keys and keys that exceed the table's limit, and ends an unused subscription. Call it several
+     * times per second, from one thread.
+     */
     public void expireAndTrim(long nowMillis) {
         List<Invalidation> invalidations = new ArrayList<>();
         synchronized (expiries) {
@@ -286,32 +352,68 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
                 }
             }
         }
-        Iterator<Key> any = readers.keySet().iterator();
-        for (long excess = readers.size() - maxKeys.get(); excess > 0 && any.hasNext(); excess--) {
-            invalidations.add(new Invalidation(any.next(), null));
-        }
         if (!invalidations.isEmpty()) {
             invalidate(invalidations);
+        }
+        readers.keySet().stream()
+                .limit(Math.max(0, readers.size() - maxKeys.get()))
+                .forEach(this::evict);
+        unsubscribeIfIdle(nowMillis);
+    }
+
+    /**
+     * Drops a key from the table and invalidates it. The key is removed at once, so that the next trim does not count
+     * it again.
+     */
+    private void evict(Key key) {
+        for (long id : Objects.requireNonNullElse(readers.remove(key), NO_READERS)) {
+            Registration reader = registrations.get(id);
+            if (reader != null) {
+                execute(reader.session, () -> sendKey(reader, new Invalidation(key, null)));
+            }
         }
     }
 
     private void invalidate(List<Invalidation> invalidations) {
         for (Invalidation invalidation : invalidations) {
             for (long id : readers.getOrDefault(invalidation.key(), NO_READERS)) {
-                ClientSession session = sessions.get(id);
-                if (session == null) {
+                Registration reader = registrations.get(id);
+                if (reader == null) {
                     removeReader(invalidation.key(), id);
                 } else {
-                    session.loop().execute(() -> invalidateAfterRead(session, invalidation));
+                    execute(reader.session, () -> invalidateAfterRead(reader, invalidation));
                 }
             }
         }
-        prefixes.forEach((id, keyPrefixes) -> {
-            ClientSession session = sessions.get(id);
-            if (session != null) {
-                session.loop().execute(() -> invalidatePrefixes(session, keyPrefixes, invalidations));
+        for (Registration registration : broadcasts) {
+            List<byte[]> prefixes = registration.prefixes;
+            execute(registration.session, () -> invalidatePrefixes(registration, prefixes, invalidations));
+        }
+    }
+
+    /** Runs an invalidation task on a connection's event loop. */
+    private void execute(ClientSession session, Runnable task) {
+        AtomicInteger pending = pendingTasks.computeIfAbsent(session.loop(), loop -> new AtomicInteger());
+        pending.incrementAndGet();
+        session.loop().execute(() -> {
+            try {
+                task.run();
+            } finally {
+                pending.decrementAndGet();
             }
         });
+    }
+
+    /** Runs a callback, on any thread, once the invalidation tasks that are pending now have completed. */
+    private void afterPendingTasks(Runnable callback) {
+        Runnable chain = callback;
+        for (Map.Entry<Executor, AtomicInteger> loop : pendingTasks.entrySet()) {
+            if (loop.getValue().get() > 0) {
+                Runnable next = chain;
+                chain = () -> loop.getKey().execute(next);
+            }
+        }
+        chain.run();
     }
 
     /**
@@ -319,14 +421,15 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      * the invalidation unnecessary. This matters because Lettuce caches a value forever if its invalidation immediately
      * follows the reply. Runs on the connection's event loop.
      */
-    private void invalidateAfterRead(ClientSession session, Invalidation invalidation) {
+    private void invalidateAfterRead(Registration reader, Invalidation invalidation) {
+        ClientSession session = reader.session;
         if (invalidation.version() != null && session.tracking().tryDefer(invalidation.key())) {
             session.connection().afterReplies(() -> {
                 session.tracking().endDeferral(invalidation.key());
-                invalidateReader(session, invalidation);
+                invalidateReader(reader, invalidation);
             });
         } else {
-            invalidateReader(session, invalidation);
+            invalidateReader(reader, invalidation);
         }
     }
 
@@ -335,36 +438,42 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      * immediately, so that a read after the message registers it again. A {@code NOLOOP} connection stays registered,
      * because it may cache the values it writes. Runs on the connection's event loop.
      */
-    private void invalidateReader(ClientSession session, Invalidation invalidation) {
-        TrackingState tracking = session.tracking();
+    private void invalidateReader(Registration reader, Invalidation invalidation) {
+        TrackingState tracking = reader.session.tracking();
         TrackingState.Options options = tracking.options();
         if (invalidation.version() != null && tracking.hasRead(invalidation.key(), invalidation.version())) {
             return;
         }
         tracking.forget(invalidation.key());
         boolean staysRegistered = options != null && options.isNoLoop();
-        if (staysRegistered || removeReader(invalidation.key(), session.id())) {
-            afterReplies(session, currentOptions -> {
-                if (currentOptions.prefixes() == null && !isSuppressedByNoLoop(session, currentOptions, invalidation)) {
-                    Reply key = new Reply.Bulk(invalidation.key().bytes());
-                    send(session, currentOptions, Reply.array(key));
-                }
-            });
+        if (staysRegistered || removeReader(invalidation.key(), reader.id)) {
+            sendKey(reader, invalidation);
         }
+    }
+
+    private void sendKey(Registration reader, Invalidation invalidation) {
+        afterReplies(reader, options -> {
+            if (!isSuppressedByNoLoop(reader.session, options, invalidation)) {
+                Reply key = new Reply.Bulk(invalidation.key().bytes());
+                send(reader.session, options, Reply.array(key));
+            }
+        });
     }
 
     /**
      * Sends a {@code BCAST} connection one invalidation message per matching prefix. Runs on the connection's event
      * loop.
      */
-    private void invalidatePrefixes(ClientSession session, List<byte[]> keyPrefixes, List<Invalidation> invalidations) {
-        for (byte[] prefix : keyPrefixes) {
+    private void invalidatePrefixes(
+            Registration registration, List<byte[]> prefixes, List<Invalidation> invalidations) {
+        ClientSession session = registration.session;
+        for (byte[] prefix : prefixes) {
             List<Invalidation> matching = invalidations.stream()
                     .filter(invalidation ->
                             isPrefix(prefix, invalidation.key().bytes()) && mayReceive(session, invalidation.key()))
                     .toList();
             if (!matching.isEmpty()) {
-                afterReplies(session, options -> {
+                afterReplies(registration, options -> {
                     List<Reply> keys = matching.stream()
                             .filter(invalidation -> !isSuppressedByNoLoop(session, options, invalidation))
                             .<Reply>map(invalidation ->
@@ -388,12 +497,14 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     }
 
     /**
-     * Runs an action after all pending replies, if tracking is still enabled. Call it on the connection's event loop.
+     * Runs an action after all pending replies, unless the registration has ended. Call it on the connection's event
+     * loop.
      */
-    private static void afterReplies(ClientSession session, Consumer<TrackingState.Options> action) {
+    private static void afterReplies(Registration registration, Consumer<TrackingState.Options> action) {
+        ClientSession session = registration.session;
         session.connection().afterReplies(() -> {
             TrackingState.Options options = session.tracking().options();
-            if (options != null) {
+            if (options != null && session.tracking().registrationId() == registration.id) {
                 action.accept(options);
             }
         });
@@ -426,13 +537,17 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      * is null.
      */
     private void invalidateAll(@Nullable String cache) {
-        for (ClientSession session : sessions.values()) {
-            session.loop()
-                    .execute(() -> afterReplies(session, options -> {
-                        if (cache == null || session.tracking().tracksCache(cache)) {
-                            send(session, options, Reply.NIL);
-                        }
-                    }));
+        for (Registration registration : registrations.values()) {
+            ClientSession session = registration.session;
+            if (registration.isActive) {
+                execute(
+                        session,
+                        () -> afterReplies(registration, options -> {
+                            if (cache == null || session.tracking().tracksCache(cache)) {
+                                send(session, options, Reply.NIL);
+                            }
+                        }));
+            }
         }
     }
 
@@ -454,7 +569,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             onRedirectBroken(session, options.target());
             return;
         }
-        target.loop().execute(() -> {
+        execute(target, () -> {
             if (!target.connection().isOpen()) {
                 session.loop().execute(() -> onRedirectBroken(session, options.target()));
             } else if (target.protocol() > 2) {
@@ -480,7 +595,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     /** Returns the number of connections with tracking enabled. */
     public int clients() {
-        return sessions.size();
+        return registrations.size();
     }
 
     /** Returns the number of tracked keys. */
@@ -495,8 +610,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     /** Returns the number of distinct {@code BCAST} prefixes. */
     public long prefixes() {
-        return prefixes.values().stream()
-                .flatMap(List::stream)
+        return broadcasts.stream()
+                .flatMap(registration -> registration.prefixes.stream())
                 .map(prefix -> new String(prefix, ISO_8859_1))
                 .distinct()
                 .count();

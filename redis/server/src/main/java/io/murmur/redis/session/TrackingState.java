@@ -66,6 +66,7 @@ public final class TrackingState {
 
     private @Nullable Options options;
     private @Nullable Table table;
+    private long registrationId;
     private boolean hasCachingOverride;
     private boolean isRedirectBroken;
 
@@ -78,12 +79,19 @@ public final class TrackingState {
      * Enables tracking.
      *
      * @param trackingTable the table that sends this connection's invalidations
+     * @param id identifies the connection in that table until tracking is disabled; not 0
      */
-    public void start(Options requested, Table trackingTable) {
+    public void start(Options requested, Table trackingTable, long id) {
         options = requested;
         table = trackingTable;
+        registrationId = id;
         hasCachingOverride = false;
         isRedirectBroken = false;
+    }
+
+    /** Returns the connection's id in the {@link Table}, or 0 if tracking is off. */
+    public long registrationId() {
+        return registrationId;
     }
 
     /** Disables tracking. */
@@ -91,6 +99,7 @@ public final class TrackingState {
         if (table != null) {
             table.stop(session);
             table = null;
+            registrationId = 0;
             options = null;
             caches.clear();
             readVersion.clear();
@@ -145,7 +154,7 @@ public final class TrackingState {
     /**
      * Records that the client is about to read a key.
      *
-     * @param isFirst whether this is the first read since the key's last invalidation, and its version will be reported
+     * @param isFirst whether this is the first read since the key's last invalidation
      */
     public void beforeRead(Key key, boolean isFirst) {
         if (!isFirst) {
@@ -209,7 +218,7 @@ public final class TrackingState {
         deferred.remove(key);
     }
 
-    /** Discards the read version of a key that is being invalidated. */
+    /** Discards the read version of a key, so that any change invalidates it. */
     public void forget(Key key) {
         readVersion.remove(key);
     }
