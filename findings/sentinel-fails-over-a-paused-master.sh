@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Redis 8.8.0 and Valkey 9.1.0 (conda-forge; needs micromamba). A master under CLIENT PAUSE WRITE answers PING. But the
-# pause holds back the PUBLISH with which Sentinel announces itself, and Sentinel sends its PINGs behind that on the same
-# connection. With down-after-milliseconds 5000, it declares the healthy master down and promotes the replica, which
-# accepts writes during the pause:
+# pause holds back the PUBLISH with which Sentinel announces itself, and Sentinel sends its PINGs behind that on the
+# same connection. With down-after-milliseconds 5000, it declares the healthy master down and promotes the replica,
+# which accepts writes during the pause:
 #   redis-server=8.8.0: master PONG, replica OK
 #   valkey-server=9.1.0: master PONG, replica OK
 set -euo pipefail

@@ -28,8 +28,8 @@ public final class ErrorReplyException extends IOException {
     }
 
     /**
-     * Returns an exception that names the Redis server that sent this reply. If a password, a permission or a command is
-     * missing, it is a {@link MigrationException} that says what to add.
+     * Returns an exception that names the Redis server that sent this reply. If a password, a permission or a command
+     * is missing, it is a {@link MigrationException} that says what to add.
      */
     public IOException explain(HostAndPort server) {
         String reply = String.valueOf(getMessage());

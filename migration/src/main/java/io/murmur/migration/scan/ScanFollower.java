@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 import redis.clients.jedis.HostAndPort;
 
 /**
- * Follows a source without {@code PSYNC}. Subscribes to the keyspace notifications of all masters, then copies all keys,
- * and copies a key again after each change.
+ * Follows a source without {@code PSYNC}. Subscribes to the keyspace notifications of all masters, then copies all
+ * keys, and copies a key again after each change.
  *
  * <p>A key leaves {@link DirtyKeys} before it is read, so a change during its copy makes it dirty again. Whenever
  * notifications may have been missed, as after a restart or a failover, a new full copy starts. Unlike with

@@ -107,6 +107,7 @@ class RedisSourcesTest {
         }
     }
 
+    @Tag("soak")
     @ParameterizedTest
     @EnumSource
     void offsetIsExactUnderWrites(RedisRelease release) throws Exception {
