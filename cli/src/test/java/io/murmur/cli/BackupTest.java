@@ -395,11 +395,12 @@ class BackupTest {
             assertThat(out.toString().lines())
                     .containsExactly(
                             "9 keys were written to cache 'default' and its databases default.db3",
-                            "1 function libraries were skipped");
+                            "1 function libraries were loaded");
+            assertThat(redis.run("FUNCTION LIST")).contains("library_name");
             assertThat(redis.run("GET text")).isEqualTo("\"hello\"");
             assertThat(redis.run("LRANGE list 0 -1")).isEqualTo("[\"a\", \"b\"]");
             assertThat(redis.run("ZSCORE zset a")).isEqualTo("\"1.5\"");
-            assertThat(redis.run("EXPIRETIME text")).isEqualTo("4102444800");
+            assertThat(redis.run("PEXPIRETIME text")).isEqualTo("4102444800000");
             redis.run("SELECT 3");
             assertThat(redis.run("DBSIZE")).isEqualTo("1");
 
@@ -410,10 +411,14 @@ class BackupTest {
                     .isZero();
             assertThat(redis.run("DBSIZE")).isEqualTo("1");
 
-            redis.run("FLUSHALL");
             redis.run("SELECT 0");
-            assertThat(runCli(cluster.node("a"), "import", dump.toString(), "--database", "3"))
+            assertThat(redis.run("PEXPIRETIME text")).isEqualTo("4102444800000");
+
+            redis.run("FLUSHALL");
+            redis.run("FUNCTION FLUSH");
+            assertThat(runCli(cluster.node("a"), "import", dump.toString(), "--database", "3", "--skip-functions"))
                     .isZero();
+            assertThat(redis.run("FUNCTION LIST")).isEqualTo("[]");
             assertThat(redis.run("DBSIZE")).isEqualTo("1");
             assertThat(runCli(cluster.node("a"), "import", dump.toString(), "--cache", "none"))
                     .isEqualTo(1);

@@ -322,6 +322,7 @@ public final class FakeNode implements AutoCloseable {
                     case ClientRequest.Clear clear -> one(clear, clear(clear.cache()));
                     case ClientRequest.ManageCache manage -> one(manage, new ClientReply.Changed(true, null, null));
                     case ClientRequest.Transfer transfer -> one(transfer, new ClientReply.Changed(true, null, null));
+                    case ClientRequest.BulkPut all -> one(all, new ClientReply.Failed(new Failure.BadRequest("no bulk puts")));
                     case ClientRequest.GetKeys keys -> one(keys, keys());
                     case ClientRequest.GetInvalidations poll ->
                         one(poll, new ClientReply.Failed(new Failure.BadRequest("this node sends no invalidations")));
@@ -357,6 +358,7 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.AcquireTag ignored -> null;
             case ClientRequest.ManageCache ignored -> null;
             case ClientRequest.Transfer ignored -> null;
+            case ClientRequest.BulkPut ignored -> null;
             case ClientRequest.GetKeys ignored -> null;
             case ClientRequest.GetChanges ignored -> null;
             case ClientRequest.GetInvalidations ignored -> null;

@@ -147,6 +147,7 @@ public final class Latencies {
             case ClientRequest.Delete ignored -> Operation.DELETE;
             case ClientRequest.GetAll ignored -> Operation.GET_ALL;
             case ClientRequest.PutAll ignored -> Operation.PUT_ALL;
+            case ClientRequest.BulkPut ignored -> Operation.PUT_ALL;
             case ClientRequest.DeleteAll ignored -> Operation.DELETE_ALL;
             case ClientRequest.AtomicUpdate ignored -> Operation.CHANGE;
             case ClientRequest.AcquireTag ignored -> Operation.GET;

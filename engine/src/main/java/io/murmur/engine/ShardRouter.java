@@ -7,6 +7,8 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.datatypes.tree.DamagedCollectionException;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
@@ -104,6 +106,7 @@ final class ShardRouter {
                 split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
             case ClientRequest.DeleteAll all ->
                 split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+            case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, callerLoop, reply);
             case ClientRequest.PutAll all ->
                 split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
         }
@@ -175,6 +178,33 @@ final class ShardRouter {
                 : items.stream()
                         .collect(Collectors.groupingBy(item -> shardOfSlot.applyAsInt(slotOf.applyAsInt(item))));
         byShard.forEach((index, part) -> shards.get(index).loop().run(() -> handler.accept(shards.get(index), part)));
+    }
+
+    /** Routes a bulk put, unless one of its roots could lack pages. */
+    private void bulkPut(
+            ClientRequest.BulkPut all,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
+        for (ClientRequest.BulkEntry entry : all.entries()) {
+            if (entry.value().isPaged() && !isValidRoot(entry)) {
+                Failure failure = new Failure.BadRequest("the root of '" + entry.key()
+                        + "' must have all its pages inline, and an id in the slot of its key; upload it instead");
+                reply.accept(new ClientReply.One(all.id(), 0, new ClientReply.Failed(failure)));
+                return;
+            }
+        }
+        split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+    }
+
+    private static boolean isValidRoot(ClientRequest.BulkEntry entry) {
+        try {
+            StoredRoot root = StoredRoot.of(entry.value());
+            return entry.key().isEntry() && root.id().slot() == entry.key().slot() && root.isSelfContained();
+        } catch (DamagedCollectionException e) {
+            return false;
+        }
     }
 
     /** Sends a clear request to every shard that has partitions, and combines the results. */

@@ -3,19 +3,12 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.membership.DiskRingStore;
-import io.murmur.membership.RingStore;
-import io.murmur.protocol.wire.RingCodec;
-import io.murmur.protocol.wire.WireReader;
-import io.murmur.protocol.wire.WireWriter;
-import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,25 +22,12 @@ class OldDataDirectoryTest {
     void rejectsDirectoryWithoutChangingIt(int version, @TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of(), "a")) {
             Path data = folder.resolve("a");
-            setStoredVersion(data, version);
+            cluster.setStoredVersion("a", version);
             Map<Path, Integer> before = hashFiles(data);
 
             assertThatThrownBy(() -> cluster.start("a"))
                     .hasMessageContainingAll("cluster version " + version, "backup create", "backup restore");
             assertThat(hashFiles(data)).isEqualTo(before);
-        }
-    }
-
-    private static void setStoredVersion(Path data, int version) throws IOException {
-        try (FileDisk disk = FileDisk.open(data)) {
-            RingStore store = new DiskRingStore(disk, Runnable::run, Runnable::run, (reason, cause) -> {
-                throw new AssertionError(reason, cause);
-            });
-            WireReader in = new WireReader(Objects.requireNonNull(store.load("decided")));
-            WireWriter out = new WireWriter();
-            out.writeByte(in.readByte());
-            RingCodec.writeRing(out, RingCodec.readRing(in).withVersion(version));
-            store.save("decided", out.toByteArray(), () -> {});
         }
     }
 

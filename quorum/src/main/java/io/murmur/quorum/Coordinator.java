@@ -61,6 +61,7 @@ final class Coordinator {
             case ClientRequest.Delete delete ->
                 writes.delete(delete, sinceNanos, requester, caller(id, delete.traced(), reply));
             case ClientRequest.GetAll all -> getAll(all, reply);
+            case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, requester, reply);
             case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, requester, reply);
             case ClientRequest.AtomicUpdate change
@@ -124,6 +125,13 @@ final class Coordinator {
                     all.sloppy(),
                     all.origin(),
                     batch.entry(i));
+        }
+    }
+
+    private void bulkPut(ClientRequest.BulkPut all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
+        MultiKeyReply batch = multiKeyReply(all.id(), all.entries().size(), reply);
+        for (int i = 0; i < all.entries().size(); i++) {
+            writes.put(all, all.entries().get(i), sinceNanos, requester, batch.entry(i));
         }
     }
 

@@ -5,8 +5,10 @@ import io.murmur.client.MurmurClient;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.load.RdbLoader;
+import io.murmur.migration.redis.RedisConnection;
 import io.murmur.model.Database;
 import io.murmur.redis.rdb.DumpException;
+import io.murmur.redis.rdb.LibraryPayload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -57,6 +59,9 @@ public final class ImportCommand extends Subcommand {
     @Mixin
     private SkippedKeysOption skippedKeys = new SkippedKeysOption();
 
+    @Option(names = "--skip-functions", description = "do not load the function libraries, which all caches share")
+    private boolean skipsFunctions;
+
     @Option(
             names = "--temp-folder",
             paramLabel = "FOLDER",
@@ -72,16 +77,33 @@ public final class ImportCommand extends Subcommand {
         if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
             throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
         }
-        Selection selection = new Selection(skippedKeys.filter(command()));
+        KeyFilter filter = skippedKeys.filter(command());
+        Selection selection = new Selection(filter);
         node.cache(cache);
-        check(selection.filter);
+        check(filter);
         long written;
         try (InputStream in = Files.newInputStream(file);
                 MurmurClient client = node.client()) {
             written = new RdbLoader(client, tempDirectory).load(in, selection);
+            loadLibraries(client, selection.libraries());
         }
         selection.print(written);
         return 0;
+    }
+
+    /** Loads function libraries through a Redis port, because only a node can run their code. */
+    private void loadLibraries(MurmurClient client, List<byte[]> libraries) throws InterruptedException, IOException {
+        if (libraries.isEmpty() || skipsFunctions) {
+            return;
+        }
+        try (RedisConnection redis = node.target(client, cache).connect()) {
+            redis.call("FUNCTION", "RESTORE", LibraryPayload.write(libraries), "REPLACE");
+        } catch (IOException e) {
+            throw new IOException(
+                    "the keys were imported, but not the function libraries: " + e.getMessage()
+                            + ". To import without them, add --skip-functions",
+                    e);
+        }
     }
 
     /**
@@ -150,12 +172,16 @@ public final class ImportCommand extends Subcommand {
                     + ". To import the other keys, add --skip-keys PATTERN");
         }
 
+        List<byte[]> libraries() {
+            return libraries;
+        }
+
         void print(long written) {
             PrintWriter out = out();
             out.println(written + " keys were written to cache '" + cache + "'"
                     + (databases.isEmpty() ? "" : " and its databases " + String.join(", ", databases)));
             if (!libraries.isEmpty()) {
-                out.println(libraries.size() + " function libraries were skipped");
+                out.println(libraries.size() + " function libraries were " + (skipsFunctions ? "skipped" : "loaded"));
             }
             if (skippedKeys > 0) {
                 out.println(skippedKeys + " keys were skipped because of --skip-keys");

@@ -32,7 +32,7 @@ public sealed interface ClientReply extends Message.Reply {
         }
     }
 
-    /** The results of a GetAll, PutAll or DeleteAll, in the order of its keys. */
+    /** The results of a GetAll, PutAll, BulkPut or DeleteAll, in the order of its keys. */
     record Many(long id, long epoch, List<Result> results) implements ClientReply {}
 
     /**

@@ -6,6 +6,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,7 @@ public sealed interface ClientRequest extends Message.Request {
     /** A {@link Put#timeToLiveMillis} that disables expiry, even if the cache has a default TTL. */
     long TTL_NONE = -1;
 
-    /** Maximum number of keys in one {@link GetAll}, {@link PutAll} or {@link DeleteAll}. */
+    /** Maximum number of keys in one {@link GetAll}, {@link PutAll}, {@link BulkPut} or {@link DeleteAll}. */
     int MAX_BATCH = 1024;
 
     /** Maximum number of keys in the reply to one {@link GetKeys}. */
@@ -226,6 +227,43 @@ public sealed interface ClientRequest extends Message.Request {
         @Override
         public List<Key> orderingKeys() {
             return entries.stream().map(PutEntry::key).toList();
+        }
+    }
+
+    /**
+     * Writes up to {@link #MAX_BATCH} entries of an import or a restore independently. Unlike a {@link PutAll}, it has
+     * an expiry time for each entry, and may carry roots.
+     *
+     * @param origin see {@link PutAll}
+     */
+    record BulkPut(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            List<BulkEntry> entries,
+            @Nullable Consistency level,
+            @Nullable IdempotencyKey origin)
+            implements ClientRequest {
+
+        /** Returns the keys of all entries, in their order. */
+        public List<Key> keys() {
+            return entries.stream().map(BulkEntry::key).toList();
+        }
+
+        /** Returns a copy that contains only the entries at the given indexes. */
+        public BulkPut subset(List<Integer> indexes) {
+            return new BulkPut(
+                    id, epoch, deadlineNanos, indexes.stream().map(entries::get).toList(), level, origin);
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return keys();
+        }
+
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V5;
         }
     }
 
@@ -503,7 +541,12 @@ public sealed interface ClientRequest extends Message.Request {
         /** Replies to page names with a list of those pages that exist and fit into the reply. */
         READ,
         /** Replies to one page name with its content, whatever the size, or with no bytes if it is missing. */
-        READ_ONE
+        READ_ONE;
+
+        /** Returns whether this step is part of an upload. */
+        public boolean isUpload() {
+            return this == BEGIN || this == WRITE || this == COMMIT;
+        }
     }
 
     /** Asks for the coordinator's current ring. */
@@ -511,4 +554,12 @@ public sealed interface ClientRequest extends Message.Request {
 
     /** A key and the value to be put. */
     record PutEntry(Key key, TypedValue value) {}
+
+    /**
+     * An entry of a {@link BulkPut}.
+     *
+     * @param value as in a {@link Put}, or the root of a collection with a new id and all its pages inline
+     * @param expiresAtMillis in milliseconds of the cluster time, or {@link io.murmur.model.Cell#NEVER}
+     */
+    record BulkEntry(Key key, TypedValue value, long expiresAtMillis) {}
 }

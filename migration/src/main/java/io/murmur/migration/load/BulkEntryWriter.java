@@ -1,22 +1,36 @@
 package io.murmur.migration.load;
 
-import io.murmur.client.AsyncCache;
+import io.murmur.client.CacheDescription;
 import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.BulkOperations;
+import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.PageWalk;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientRequest.BulkEntry;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -25,12 +39,16 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bulk-loads entries into a cluster, with a bounded number of writes in flight. Blocks when the limit is reached. Not
- * thread-safe.
+ * Bulk-loads entries into a cluster, with a bounded number of writes in flight. Blocks when the limit is reached. Each
+ * key may be written only once between two calls of {@link #finish}. Expiry times are in milliseconds of the cluster
+ * time, or {@link Cell#NEVER}. Not thread-safe.
+ *
+ * <p>Most entries are written in batches. Large collections are uploaded. Entries with tags are written one by one,
+ * as are all entries before cluster version 5.
  */
 public final class BulkEntryWriter {
 
@@ -41,19 +59,38 @@ public final class BulkEntryWriter {
 
     private static final int BYTES_PER_PERMIT = MAX_IN_FLIGHT_BYTES / MAX_IN_FLIGHT;
 
+    private static final int BATCH_ENTRIES = 256;
+    private static final int BATCH_BYTES = 256 << 10;
+
+    /** Allows about eight batches in flight. */
+    private static final int PERMITS_PER_BATCH = MAX_IN_FLIGHT / 8;
+
+    /**
+     * The size up to which a collection is written as one cell, with its pages inline. Each read of the key loads the
+     * whole cell, until the first change moves the pages to cells of their own.
+     */
+    private static final int MAX_INLINE_BYTES = 32 << 10;
+
     /** Uses a long timeout to survive short node outages. The latency of a single write does not matter here. */
-    private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30)).consistency(io.murmur.client.ConsistencyLevel.QUORUM);
+    static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
     /** Reads and writes values of every kind. */
     public static final Codec<TypedValue> RAW = Codec.raw(TypedValue::kindCode, TypedValue::bytes, TypedValue::of);
 
     private final MurmurClient client;
-    private final Map<String, AsyncCache<byte[], TypedValue>> caches = new HashMap<>();
+    private final RejectionHandler onRejected;
+    private final Map<String, BulkOperations> caches = new HashMap<>();
+    private final Map<String, RequestOptions> quorumOptions = new HashMap<>();
+    private final Map<Destination, Batch> openBatches = new HashMap<>();
     private final Semaphore availablePermits = new Semaphore(MAX_IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final Queue<Rejection> rejections = new ConcurrentLinkedQueue<>();
-    private final RejectionHandler onRejected;
     private final AtomicLong written = new AtomicLong();
+
+    /** Distinguishes this writer's collection ids from those of other writers and of the nodes. */
+    private final long writerId = new SecureRandom().nextLong();
+
+    private long lastCollection;
 
     /** An entry that cannot be stored, for example because it exceeds a size limit. */
     public record Rejection(String cache, byte[] key, String reason) {}
@@ -63,16 +100,53 @@ public final class BulkEntryWriter {
         void accept(Rejection rejection) throws IOException;
     }
 
+    private record Destination(String cache, NodeId firstReplica) {}
+
+    private static final class Batch {
+        private final List<BulkEntry> entries = new ArrayList<>();
+        private long bytes;
+
+        void add(BulkEntry entry) {
+            entries.add(entry);
+            bytes += entry.key().bytes().length + entry.value().length();
+        }
+
+        List<BulkEntry> entries() {
+            return entries;
+        }
+
+        long bytes() {
+            return bytes;
+        }
+    }
+
+    /** Creates a writer that uses the write level of each cache. */
     public BulkEntryWriter(MurmurClient client, RejectionHandler onRejected) {
         this.client = client;
         this.onRejected = onRejected;
+    }
+
+    /** Writes to a cache at QUORUM, unless its own write level needs at least a majority of all replicas. */
+    void useAtLeastQuorum(String cache, CacheDescription settings) {
+        ConsistencyLevel level = settings.writeConsistency();
+        long regions = cache(cache).ring().members().stream()
+                .map(Member::region)
+                .distinct()
+                .count();
+        boolean isMajority = level.equals(ConsistencyLevel.ALL)
+                || level.equals(ConsistencyLevel.EACH_QUORUM)
+                || Consistency.fixedReplicas(Consistency.parse(level.toString())) > regions * settings.replicas() / 2;
+        quorumOptions.put(cache, LONG_TIMEOUT.consistency(isMajority ? level : ConsistencyLevel.QUORUM));
+    }
+
+    private RequestOptions options(String cache) {
+        return quorumOptions.getOrDefault(cache, LONG_TIMEOUT);
     }
 
     /**
      * Writes an entry asynchronously, unless it has already expired.
      *
      * @param value a string, a placeholder or a collection
-     * @param expiresAtMillis expiry time since the Unix epoch, or {@link Cell#NEVER}
      * @param pages has the pages of a paged collection; if one is missing or damaged, the entry is rejected
      * @return false if the entry has expired
      * @throws IOException if an earlier write has failed
@@ -80,30 +154,51 @@ public final class BulkEntryWriter {
     public boolean write(
             String cache, byte[] key, TypedValue value, long expiresAtMillis, SavedPages pages, String... tags)
             throws IOException, InterruptedException {
-        long ttlMillis = expiresAtMillis - System.currentTimeMillis();
-        if (ttlMillis <= 0) {
+        if (expiresAtMillis <= System.currentTimeMillis()) {
             return false;
         }
-        if (value.isPaged()) {
-            upload(cache, key, upload -> {
-                copyPages(StoredRoot.of(value), pages, upload);
-                return new ExpiringValue(value, expiresAtMillis);
-            });
-        } else {
-            RequestOptions options = expiresAtMillis == Cell.NEVER
-                    ? LONG_TIMEOUT.noExpiry()
-                    : LONG_TIMEOUT.ttl(Duration.ofMillis(ttlMillis));
-            send(cache, key, value.length(), to -> to.put(key, value, options.tags(tags)));
+        throwIfFailed();
+        try {
+            write(new BulkEntry(new Key(cache, key), value, expiresAtMillis), pages, tags);
+        } catch (IllegalArgumentException | DamagedCollectionException e) {
+            reject(cache, key, String.valueOf(e.getMessage()));
         }
         return true;
     }
 
+    private void write(BulkEntry entry, SavedPages pages, String... tags) throws IOException, InterruptedException {
+        Key key = entry.key();
+        BulkOperations cache = cache(key.cache());
+        boolean isBatched = tags.length == 0 && cache.ring().version() >= ClusterVersion.V5;
+        StoredRoot root = entry.value().isPaged() ? StoredRoot.of(entry.value()) : null;
+        if (root == null && isBatched) {
+            addToBatch(entry);
+        } else if (root == null) {
+            RequestOptions tagged = options(key.cache()).tags(tags);
+            send(key, entry.value().length(), () -> cache.put(entry, tagged));
+        } else if (isBatched && mayStayInline(root)) {
+            TypedValue copy = root.withId(new CollectionId(key.slot(), writerId, ++lastCollection));
+            addToBatch(new BulkEntry(key, copy, entry.expiresAtMillis()));
+        } else {
+            upload(key.cache(), key.bytes(), upload -> {
+                copyPages(root, pages, upload);
+                return new ExpiringValue(entry.value(), entry.expiresAtMillis());
+            });
+        }
+    }
+
+    /** Excludes elements that expire, because the sweeper deletes them only from collections with stored pages. */
+    private static boolean mayStayInline(StoredRoot root) {
+        return root.totalBytes() <= MAX_INLINE_BYTES
+                && root.isSelfContained()
+                && !ExpiringElements.hasExpiringElements(root);
+    }
+
     /** Writes the value of a key of {@link io.murmur.model.KeyKind#SCRIPT}, which needs the admin permission. */
     public void writeScript(Key key, byte[] value) throws IOException, InterruptedException {
-        Codec<Key> keys = Codec.of(Key::bytes, bytes -> key);
-        AsyncCache<Key, byte[]> scripts =
-                client.cache(key.cache(), keys, Codec.bytes()).async();
-        send(key.cache(), key.bytes(), value.length, entries -> scripts.put(key, value, LONG_TIMEOUT.noExpiry()));
+        BulkOperations cache = cache(key.cache());
+        BulkEntry entry = new BulkEntry(key, TypedValue.string(value), Cell.NEVER);
+        send(key, value.length, () -> cache.put(entry, options(key.cache())));
     }
 
     /** Like {@link #write}, but deletes the key if the value is null or has expired. */
@@ -115,11 +210,21 @@ public final class BulkEntryWriter {
     }
 
     void delete(String cache, byte[] key) throws IOException, InterruptedException {
-        send(cache, key, 0, from -> from.delete(key, LONG_TIMEOUT));
+        try {
+            Key deleted = new Key(cache, key);
+            send(deleted, 0, () -> cache(cache).delete(deleted, options(cache)));
+        } catch (IllegalArgumentException e) {
+            reject(cache, key, String.valueOf(e.getMessage()));
+        }
     }
 
     void reject(String cache, byte[] key, String reason) throws IOException {
         onRejected.accept(new Rejection(cache, key, reason));
+    }
+
+    /** Returns how many milliseconds the cluster time is ahead of Unix time; usually 0. */
+    long leadMillis(String cache) {
+        return cache(cache).leadMillis();
     }
 
     /** Produces a paged collection. */
@@ -137,13 +242,14 @@ public final class BulkEntryWriter {
     void upload(String cache, byte[] key, CollectionSource source) throws IOException, InterruptedException {
         throwIfFailed();
         try {
-            CollectionUpload upload = new CollectionUpload(new TransferClient(client, new Key(cache, key)));
+            Key uploaded = new Key(cache, key);
+            CollectionUpload upload = new CollectionUpload(new TransferClient(client, uploaded));
             ExpiringValue value = source.writeTo(upload);
             StoredRoot root = StoredRoot.of(value.value());
             for (Page page : root.inlinePages()) {
                 upload.add(page);
             }
-            send(cache, key, root.totalBytes(), to -> upload.commit(root, value.expiresAtMillis()));
+            send(uploaded, root.totalBytes(), () -> upload.commit(root, value.expiresAtMillis()));
         } catch (IllegalArgumentException | DamagedCollectionException e) {
             reject(cache, key, String.valueOf(e.getMessage()));
         }
@@ -163,40 +269,90 @@ public final class BulkEntryWriter {
         }
     }
 
-    private void send(
-            String cache, byte[] key, long bytes, Function<AsyncCache<byte[], TypedValue>, CompletableFuture<?>> call)
-            throws IOException, InterruptedException {
-        int permits = (int) Math.min(MAX_IN_FLIGHT, 1 + bytes / BYTES_PER_PERMIT);
-        throwIfFailed();
-        availablePermits.acquire(permits);
-        call.apply(caches.computeIfAbsent(
-                        cache, name -> client.cache(name, Codec.bytes(), RAW).async()))
-                .whenComplete((result, thrown) -> {
-                    if (cause(thrown) instanceof InvalidRequestException reason) {
-                        rejections.add(new Rejection(cache, key, String.valueOf(reason.getMessage())));
-                    } else if (thrown == null) {
-                        written.incrementAndGet();
-                    } else {
-                        failure.compareAndSet(null, thrown);
-                    }
-                    availablePermits.release(permits);
-                });
+    private BulkOperations cache(String name) {
+        BulkOperations cache = caches.get(name);
+        if (cache == null) {
+            var async = client.cache(name, Codec.bytes(), Codec.bytes()).async();
+            cache = new BulkOperations(((InternalCache<byte[], byte[]>) async).requests());
+            caches.put(name, cache);
+        }
+        return cache;
     }
 
-    private static @Nullable Throwable cause(@Nullable Throwable thrown) {
-        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    private void addToBatch(BulkEntry entry) throws InterruptedException {
+        Key key = entry.key();
+        Ring ring = cache(key.cache()).ring();
+        Destination destination = new Destination(
+                key.cache(), ring.owners(ring.partitionOf(key.slot())).getFirst());
+        Batch batch = openBatches.computeIfAbsent(destination, ignored -> new Batch());
+        batch.add(entry);
+        if (batch.entries().size() == BATCH_ENTRIES || batch.bytes() >= BATCH_BYTES) {
+            openBatches.remove(destination);
+            send(destination.cache(), batch);
+        }
+    }
+
+    private void send(String cache, Batch batch) throws InterruptedException {
+        int permits = acquire(PERMITS_PER_BATCH, batch.bytes());
+        var unused = cache(cache).putAll(batch.entries(), options(cache)).thenAccept(failures -> {
+            batch.entries().forEach(entry -> record(entry.key(), failures.get(entry.key())));
+            availablePermits.release(permits);
+        });
+    }
+
+    private void send(Key key, long bytes, Supplier<CompletableFuture<?>> request)
+            throws IOException, InterruptedException {
+        throwIfFailed();
+        int permits = acquire(1, bytes);
+        CompletableFuture<?> result;
+        try {
+            result = request.get();
+        } catch (RuntimeException e) {
+            availablePermits.release(permits);
+            throw e;
+        }
+        var unused = result.whenComplete((ignored, thrown) -> {
+            record(key, thrown instanceof CompletionException ? thrown.getCause() : thrown);
+            availablePermits.release(permits);
+        });
+    }
+
+    /** Waits until a request may be sent, and returns the number of permits to release afterwards. */
+    private int acquire(int minPermits, long bytes) throws InterruptedException {
+        int permits = Math.clamp(1 + bytes / BYTES_PER_PERMIT, minPermits, MAX_IN_FLIGHT);
+        availablePermits.acquire(permits);
+        return permits;
+    }
+
+    /** Records the result of a write. Thread-safe. */
+    private void record(Key key, @Nullable Throwable thrown) {
+        if (thrown == null) {
+            written.incrementAndGet();
+        } else if (thrown instanceof InvalidRequestException) {
+            rejections.add(new Rejection(key.cache(), key.bytes(), String.valueOf(thrown.getMessage())));
+        } else {
+            failure.compareAndSet(null, thrown);
+        }
     }
 
     /**
-     * Waits for all writes in flight, and returns the total number of entries written or deleted.
+     * Sends the open batches, waits for all writes, and returns the total number of entries written or deleted.
      *
      * @throws IOException if a write has failed
      */
     public long finish() throws IOException, InterruptedException {
-        availablePermits.acquire(MAX_IN_FLIGHT);
-        availablePermits.release(MAX_IN_FLIGHT);
+        for (Map.Entry<Destination, Batch> open : openBatches.entrySet()) {
+            send(open.getKey().cache(), open.getValue());
+        }
+        openBatches.clear();
+        awaitWritesInFlight();
         throwIfFailed();
         return written.get();
+    }
+
+    void awaitWritesInFlight() throws InterruptedException {
+        availablePermits.acquire(MAX_IN_FLIGHT);
+        availablePermits.release(MAX_IN_FLIGHT);
     }
 
     private void throwIfFailed() throws IOException {
@@ -205,10 +361,7 @@ public final class BulkEntryWriter {
         }
         Throwable thrown = failure.get();
         if (thrown != null) {
-            Throwable cause = cause(thrown);
-            throw new IOException(
-                    "failed to write an entry to the cluster: " + (cause == null ? thrown : cause).getMessage(),
-                    thrown);
+            throw new IOException("failed to write an entry to the cluster: " + thrown.getMessage(), thrown);
         }
     }
 }

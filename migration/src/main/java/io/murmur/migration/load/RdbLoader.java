@@ -1,5 +1,6 @@
 package io.murmur.migration.load;
 
+import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -14,18 +15,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the keys of an RDB file, or other Redis values, to a cluster. Creates the caches of numbered databases if
  * needed. Each method blocks until its writes are acknowledged at QUORUM, or at the cache's level if that is stronger.
- * Not thread-safe.
+ * After an {@link IOException}, no write is in flight either. Not thread-safe.
  */
 public final class RdbLoader {
 
@@ -37,7 +36,7 @@ public final class RdbLoader {
 
     private final MurmurClient client;
     private final Path tempFolder;
-    private final Set<String> knownCaches = new HashSet<>();
+    private final Map<String, CacheDescription> knownCaches = new HashMap<>();
 
     /** Selects the keys to load, and receives the contents of the file. Called on the loading thread. */
     public interface Listener {
@@ -117,7 +116,7 @@ public final class RdbLoader {
                     if (selected != null && !selected.equals(cache)) {
                         cache = selected;
                         databases.put(cache, entry.database());
-                        createIfAbsent(cache);
+                        writer.useAtLeastQuorum(cache, describe(cache));
                     }
                     return selected != null;
                 }
@@ -125,7 +124,7 @@ public final class RdbLoader {
                 @Override
                 public void part(RdbFile.Entry entry, RedisValue part) throws IOException {
                     listener.read(entry.database(), entry.key(), part, entry.expiresAtMillis());
-                    values.addPart(part);
+                    values.addPart(cache, part);
                 }
 
                 @Override
@@ -146,6 +145,9 @@ public final class RdbLoader {
                 }
             });
             return writer.finish();
+        } catch (IOException e) {
+            writer.awaitWritesInFlight();
+            throw e;
         }
     }
 
@@ -164,8 +166,9 @@ public final class RdbLoader {
         try (ValueLoader values = new ValueLoader(writer, tempFolder, true)) {
             for (KeyState state : states) {
                 String cache = caches.apply(state.key().database());
-                databases.put(cache, state.key().database());
-                createIfAbsent(cache);
+                if (databases.put(cache, state.key().database()) == null) {
+                    writer.useAtLeastQuorum(cache, describe(cache));
+                }
                 RedisValue value = state.value();
                 if (value == null) {
                     writer.delete(cache, state.key().name());
@@ -174,6 +177,9 @@ public final class RdbLoader {
                 }
             }
             writer.finish();
+        } catch (IOException e) {
+            writer.awaitWritesInFlight();
+            throw e;
         }
     }
 
@@ -181,14 +187,25 @@ public final class RdbLoader {
         return new RdbFile(new BufferedInputStream(rdb, BUFFER_BYTES), MAX_VALUE_BYTES, PART_BYTES);
     }
 
-    private void createIfAbsent(String cache) throws IOException {
-        if (!knownCaches.contains(cache) && Database.of(cache).index() > 0) {
-            try {
-                client.createCacheIfAbsent(cache, CacheOptions.defaults());
-            } catch (MurmurException e) {
-                throw new IOException("cache '" + cache + "' could not be created: " + e.getMessage(), e);
-            }
-            knownCaches.add(cache);
+    /** Returns the settings of a cache, and first creates it if it is a missing database. */
+    private CacheDescription describe(String cache) throws IOException {
+        CacheDescription description = knownCaches.get(cache);
+        if (description != null) {
+            return description;
         }
+        Database database = Database.of(cache);
+        try {
+            if (database.index() > 0) {
+                client.createCacheIfAbsent(cache, CacheOptions.defaults());
+            }
+            // A node may not know a new database yet, which has the settings of its parent.
+            description = client.describeCache(cache)
+                    .or(() -> client.describeCache(database.parent()))
+                    .orElseThrow(() -> new IOException("there is no cache '" + cache + "'"));
+        } catch (MurmurException e) {
+            throw new IOException("cache '" + cache + "' could not be created or read: " + e.getMessage(), e);
+        }
+        knownCaches.put(cache, description);
+        return description;
     }
 }

@@ -4,7 +4,6 @@ import com.google.common.primitives.Bytes;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
-import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.connection.Futures;
@@ -15,7 +14,6 @@ import io.murmur.model.Key;
 import io.murmur.node.transfer.PageLists;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.TransferStep;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -24,8 +22,6 @@ import java.util.concurrent.CompletableFuture;
  * {@link io.murmur.client.MurmurException} if a request does. Thread-safe.
  */
 public final class TransferClient {
-
-    private static final RequestOptions LONG_TIMEOUT = RequestOptions.defaults().timeout(Duration.ofSeconds(30));
 
     private final CacheRequests requests;
     private final Key key;
@@ -59,6 +55,6 @@ public final class TransferClient {
 
     /** Sends a step without blocking, and returns its reply. */
     public CompletableFuture<byte[]> send(TransferStep step, byte[] body) {
-        return requests.transfer(key, step, body, LONG_TIMEOUT);
+        return requests.transfer(key, step, body, BulkEntryWriter.LONG_TIMEOUT);
     }
 }

@@ -7,6 +7,7 @@ import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.rdb.RedisValue;
@@ -38,23 +39,23 @@ final class ValueLoader implements AutoCloseable {
      * @param deletesExpired whether a value that has expired deletes its key, instead of being ignored
      */
     ValueLoader(BulkEntryWriter writer, Path tempFolder, boolean deletesExpired) {
-        this.deletesExpired = deletesExpired;
         this.writer = writer;
         this.tempFolder = tempFolder;
+        this.deletesExpired = deletesExpired;
     }
 
-    /** Returns a context with a placeholder id, which the upload replaces. */
+    /** Returns a context with a placeholder id, which the writer replaces. */
     private static PageContext context(int flatBytes) {
         return new MemoryPages(TreeShape.DEFAULT.withFlatBytes(flatBytes), () -> new CollectionId(0, 0, 0));
     }
 
     /** Adds a leading part of the next value. */
-    void addPart(RedisValue part) throws IOException {
+    void addPart(String cache, RedisValue part) throws IOException {
         if (parts == null) {
             parts = new CollectionMerger(tempFolder, PAGED);
         }
         try {
-            parts.add(RdbValueConverter.fromRedis(part, PAGED));
+            parts.add(RdbValueConverter.fromRedis(inClusterTime(part, writer.leadMillis(cache)), PAGED));
         } catch (CommandException e) {
             partFailure = e;
         }
@@ -67,24 +68,15 @@ final class ValueLoader implements AutoCloseable {
      */
     void write(String cache, byte[] key, RedisValue value, long expiresAtMillis)
             throws IOException, InterruptedException {
-        CollectionMerger merger = parts;
+        long leadMillis = writer.leadMillis(cache);
         try {
             if (partFailure != null) {
                 throw partFailure;
             }
-            if (expiresAtMillis <= System.currentTimeMillis()) {
-                deleteExpired(cache, key);
-            } else if (value instanceof RedisValue.Text text && text.bytes().length > Limits.VALUE_CEILING_BYTES) {
-                writer.upload(cache, key, upload -> new ExpiringValue(addPages(text, upload), expiresAtMillis));
-            } else if (merger == null) {
-                ExpiringValue stored =
-                        ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
-                if (!writer.write(cache, key, stored.value(), stored.expiresAtMillis(), SavedPages.NONE)) {
-                    deleteExpired(cache, key);
-                }
-            } else {
-                merger.add(RdbValueConverter.fromRedis(value, PAGED));
-                writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));
+            boolean isLive = expiresAtMillis > System.currentTimeMillis()
+                    && store(cache, key, inClusterTime(value, leadMillis), inClusterTime(expiresAtMillis, leadMillis));
+            if (!isLive && deletesExpired) {
+                writer.delete(cache, key);
             }
         } catch (CommandException e) {
             writer.reject(cache, key, String.valueOf(e.getMessage()));
@@ -92,10 +84,44 @@ final class ValueLoader implements AutoCloseable {
         discardParts();
     }
 
-    private void deleteExpired(String cache, byte[] key) throws IOException, InterruptedException {
-        if (deletesExpired) {
-            writer.delete(cache, key);
+    /** Writes a value whose times are in cluster time. Returns false instead if all its elements have expired. */
+    private boolean store(String cache, byte[] key, RedisValue value, long expiresAtMillis)
+            throws IOException, InterruptedException {
+        CollectionMerger merger = parts;
+        if (value instanceof RedisValue.Text text && text.bytes().length > Limits.VALUE_CEILING_BYTES) {
+            writer.upload(cache, key, upload -> new ExpiringValue(addPages(text, upload), expiresAtMillis));
+        } else if (merger != null) {
+            merger.add(RdbValueConverter.fromRedis(value, PAGED));
+            writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));
+        } else {
+            ExpiringValue stored =
+                    ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);
+            return writer.write(cache, key, stored.value(), stored.expiresAtMillis(), SavedPages.NONE);
         }
+        return true;
+    }
+
+    /** Converts the expiry times of fields and members from Unix time. */
+    private static RedisValue inClusterTime(RedisValue value, long leadMillis) {
+        return switch (value) {
+            case RedisValue.Fields hash
+            when leadMillis != 0 ->
+                new RedisValue.Fields(hash.fields().stream()
+                        .map(field -> new RedisValue.Field(
+                                field.name(), field.value(), inClusterTime(field.expiresAtMillis(), leadMillis)))
+                        .toList());
+            case RedisValue.Members set
+            when leadMillis != 0 ->
+                new RedisValue.Members(set.members().stream()
+                        .map(member -> new RedisValue.Member(
+                                member.member(), inClusterTime(member.expiresAtMillis(), leadMillis)))
+                        .toList());
+            default -> value;
+        };
+    }
+
+    private static long inClusterTime(long unixMillis, long leadMillis) {
+        return unixMillis == Cell.NEVER ? Cell.NEVER : Math.min(unixMillis, Cell.NEVER - 1 - leadMillis) + leadMillis;
     }
 
     /** Adds the pages of a large string to an upload, and returns its root. */

@@ -95,6 +95,7 @@ sealed interface Authorization {
             when all.entries().stream().anyMatch(entry -> entry.value().isCollection()) ->
                 batch(all, all.keys(), ADMIN, user, all::subset);
             case ClientRequest.PutAll all -> batch(all, all.keys(), WRITE, user, all::subset);
+            case ClientRequest.BulkPut all -> batch(all, all.keys(), requiredPermissions(all), user, all::subset);
             case ClientRequest.Clear clear -> single(clear, denial(clear.cache(), WRITE, user));
             case ClientRequest.AcquireTag tag -> single(tag, denial(tag.cache(), WRITE, user));
             case ClientRequest.GetKeys keys -> single(keys, denial(keys.cache(), READ, user));
@@ -135,6 +136,10 @@ sealed interface Authorization {
      */
     private static List<Permission> toStore(TypedValue value, List<Permission> usual) {
         return value.isCollection() ? ADMIN : usual;
+    }
+
+    private static List<Permission> requiredPermissions(ClientRequest.BulkPut request) {
+        return request.entries().stream().anyMatch(entry -> entry.value().isCollection()) ? ADMIN : WRITE;
     }
 
     private static List<Permission> requiredPermissions(ViewOperation operation) {

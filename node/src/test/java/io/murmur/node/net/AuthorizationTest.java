@@ -129,6 +129,7 @@ class AuthorizationTest {
         List<ClientRequest> writes = List.of(
                 new ClientRequest.Put(1, 1, 0, key, hash, 0, null),
                 new ClientRequest.PutAll(1, 1, 0, List.of(new ClientRequest.PutEntry(key, hash)), 0, null),
+                new ClientRequest.BulkPut(1, 1, 0, List.of(new ClientRequest.BulkEntry(key, hash, 1)), null, null),
                 new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.PutIfAbsent(hash, 0)),
                 new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.Replace(hash, 0)),
                 new ClientRequest.AtomicUpdate(1, 1, 0, key, new AtomicOperation.CompareAndSet(hash, hash, 0)),

@@ -150,6 +150,18 @@ public final class CallLimits {
         return fullCaches.contains(cache) ? new Failure.CacheFull(cache) : rejection(value, timeToLiveMillis);
     }
 
+    /** Returns why an entry of a bulk put must be rejected, or null if it is allowed. The engine checks its root. */
+    public @Nullable Failure rejection(ClientRequest.BulkEntry entry) {
+        String cache = entry.key().cache();
+        if (entry.expiresAtMillis() <= 0) {
+            return new Failure.BadRequest("invalid expiry time: " + entry.expiresAtMillis());
+        }
+        if (entry.value().isPaged()) {
+            return fullCaches.contains(cache) ? new Failure.CacheFull(cache) : null;
+        }
+        return rejection(cache, entry.value(), ClientRequest.TTL_NONE);
+    }
+
     private @Nullable Failure rejection(TypedValue value, long timeToLiveMillis) {
         Failure rejection = switch (value.kind().group()) {
             case STRING, PLACEHOLDER, FLAT_COLLECTION -> rejection(value);

@@ -116,6 +116,39 @@ public final class WriteCoordinator {
                 caller);
     }
 
+    /** Writes one entry of a bulk put. */
+    public void put(
+            ClientRequest.BulkPut request,
+            ClientRequest.BulkEntry entry,
+            long sinceNanos,
+            Requester requester,
+            Caller caller) {
+        Key key = entry.key();
+        CacheSettings cache = context.settings().caches().get(key.cache());
+        Failure rejection = context.rejection(key, cache);
+        if (rejection == null) {
+            rejection = context.limits().rejection(entry);
+        }
+        if (rejection != null || cache == null) {
+            caller.reject(key, rejection);
+            return;
+        }
+        context.accessListener().onPut(key);
+        write(
+                Trace.Kind.PUT,
+                request,
+                sinceNanos,
+                requester,
+                key,
+                request.level(),
+                false,
+                cache,
+                new WriteCall.Value(entry.value(), entry.expiresAtMillis()),
+                request.origin(),
+                writeTimeoutNanos,
+                caller);
+    }
+
     /** Writes a tombstone. */
     public void delete(ClientRequest.Delete delete, long sinceNanos, Requester requester, Caller caller) {
         CacheSettings cache = context.settings().caches().get(delete.key().cache());

@@ -147,9 +147,10 @@ class ArchitectureTest {
 
     @Test
     void onlyTheClientUsesItsInternalPackages() {
-        // Page transfers and bulk reads use the client's connections, but are not part of its API.
+        // Page transfers and bulk reads and writes use the client's connections, but are not part of its API.
         only("io.murmur.client.internal..", "io.murmur.client..")
                 .check(MURMUR.that(not(JavaClass.Predicates.simpleName("TransferClient")
+                        .or(JavaClass.Predicates.simpleName("BulkEntryWriter"))
                         .or(JavaClass.Predicates.simpleName("MurmurDataset")))));
     }
 

@@ -104,6 +104,7 @@ final class TranscriptFormatter {
             case ClientRequest.AcquireTag acquire -> "AcquireTag " + acquire.tag();
             case ClientRequest.Clear clear -> "Clear " + clear.cache();
             case ClientRequest.ManageCache ignored -> "ManageCache";
+            case ClientRequest.BulkPut ignored -> "BulkPut";
             case ClientRequest.Transfer ignored -> "Transfer";
             case ClientRequest.GetKeys keys -> "GetKeys " + keys.cache() + " from slot " + keys.slot();
             case ClientRequest.GetInvalidations poll ->

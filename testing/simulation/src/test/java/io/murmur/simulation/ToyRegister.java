@@ -193,6 +193,7 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.Clear ignored -> throw new IllegalStateException("clear is not supported");
             case ClientRequest.ManageCache ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.Transfer ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.BulkPut ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetKeys ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetChanges ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetInvalidations ignored ->

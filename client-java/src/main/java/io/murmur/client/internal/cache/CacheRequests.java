@@ -107,21 +107,26 @@ public final class CacheRequests {
 
     /** Fetches the generations of a write's tags in parallel. All attempts of the write must use the same result. */
     CompletableFuture<List<TagGeneration>> acquireTags(DefaultRequestOptions options) {
+        return acquireTags(options, options.wireTtl());
+    }
+
+    /** Like {@link #acquireTags(DefaultRequestOptions)}, for a write with another TTL than that of the options. */
+    CompletableFuture<List<TagGeneration>> acquireTags(DefaultRequestOptions options, long wireTtl) {
         if (options.tagNames().isEmpty()) {
             return NO_TAGS;
         }
         List<CompletableFuture<TagGeneration>> tags =
-                options.tagNames().stream().map(tag -> acquireTag(tag, options)).toList();
+                options.tagNames().stream().map(tag -> acquireTag(tag, options, wireTtl)).toList();
         return CompletableFuture.allOf(tags.toArray(CompletableFuture<?>[]::new))
                 .thenApply(ignored -> tags.stream().map(CompletableFuture::join).toList());
     }
 
-    private CompletableFuture<TagGeneration> acquireTag(String tag, DefaultRequestOptions options) {
+    private CompletableFuture<TagGeneration> acquireTag(String tag, DefaultRequestOptions options, long wireTtl) {
         // Prefer the first replica, so that concurrent writers of a new tag share one Paxos round.
         PendingCall call = call(
                 TagRecord.key(name, tag),
                 (id, epoch, deadline, origin) -> new ClientRequest.AcquireTag(
-                        id, epoch, deadline, name, tag, options.wireTtl(), options.wireLevel()),
+                        id, epoch, deadline, name, tag, wireTtl, options.wireLevel()),
                 false,
                 true,
                 options);
@@ -138,9 +143,13 @@ public final class CacheRequests {
         boolean isLocal = Consistency.LOCAL_SERIAL.equals(options.wireLevel());
         PendingCall.RequestFactory request = (id, epoch, deadline, origin) ->
                 new ClientRequest.Transfer(id, epoch, deadline, key, step, body, isLocal);
+        PendingCall call = call(key, request, true, step.isUpload(), options);
+        if (step.isUpload()) {
+            call.retryUntilDeadline();
+        }
         return submit(
                 "transfer",
-                () -> call(key, request, true, false, options),
+                () -> call,
                 (result, trace) -> Objects.requireNonNull(
                                 CacheCodec.changed(result).value())
                         .bytes());

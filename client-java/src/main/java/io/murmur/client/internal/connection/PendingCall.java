@@ -41,6 +41,7 @@ public final class PendingCall {
     private final boolean prefersFirstReplica;
 
     private boolean isPinnedToRegion;
+    private boolean retriesUntilDeadline;
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
 
@@ -202,6 +203,15 @@ public final class PendingCall {
 
     boolean sharesCoordinator() {
         return sharesCoordinator;
+    }
+
+    /** Exempts this write from the retry budget, and also retries it if a node reports an overload. */
+    public void retryUntilDeadline() {
+        retriesUntilDeadline = true;
+    }
+
+    boolean retriesUntilDeadline() {
+        return retriesUntilDeadline;
     }
 
     /** Lets this request exceed the client's in-flight limit. */

@@ -387,13 +387,21 @@ public final class Router implements Link.Listener {
     private void replied(Link link, PendingCall call, ClientReply.Many reply) {
         ClientReply.Many all = call.merge(reply);
         for (ClientReply.Result result : all.results()) {
-            // An oversized reply is also reported as overloaded, and a retry would fail the same way.
-            if (result instanceof Failed failed && !(failed.failure() instanceof Failure.Overloaded)) {
+            if (result instanceof Failed failed && decidesRetry(call, failed.failure())) {
                 failed(link, call, all, failed.failure());
                 return;
             }
         }
         complete(call, all);
+    }
+
+    /** Returns whether the failure of one key determines how a multi-key request continues. */
+    private static boolean decidesRetry(PendingCall call, Failure failure) {
+        if (call.retriesUntilDeadline()) {
+            return RetryBackoff.nanos(call.attempts(), failure) != RetryBackoff.NEVER;
+        }
+        // An oversized reply is also reported as overloaded, and a retry would fail the same way.
+        return !(failure instanceof Failure.Overloaded);
     }
 
     private void failed(Link link, PendingCall call, ClientReply reply, Failure failure) {
@@ -434,7 +442,7 @@ public final class Router implements Link.Listener {
      */
     private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
         boolean isAllowed =
-                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.tryAcquire());
+                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || call.retriesUntilDeadline() || retryBudget.tryAcquire());
         if (isAllowed) {
             retries.incrementAndGet();
         }

@@ -233,6 +233,14 @@ final class Messages {
                                 longs(), deadlines(), entries, timesToLive(), levels(), booleans(), origins(), tags())
                         .as((id, deadline, all, timeToLive, level, sloppy, origin, tags) -> new ClientRequest.PutAll(
                                 id, ~id, deadline, all, timeToLive, level, sloppy, origin, tags)));
+        Arbitrary<List<ClientRequest.BulkEntry>> bulkEntries = Combinators.combine(keys(), values(), longs())
+                .as(ClientRequest.BulkEntry::new)
+                .list()
+                .ofMaxSize(4);
+        kinds.put(
+                ClientRequest.BulkPut.class,
+                Combinators.combine(longs(), longs(), deadlines(), bulkEntries, levels(), origins())
+                        .as(ClientRequest.BulkPut::new));
         kinds.put(
                 ClientRequest.AcquireTag.class,
                 Combinators.combine(

@@ -15,6 +15,7 @@ public final class ClusterVersion {
      * strings, and the fallbacks of large collections. Promises also carry a replica's acknowledged cells, and prepare
      * requests a priority. A listing or a count can cover several partitions. A consumer group can index its pending
      * entries by delivery time.
+     * Imports and restores write their entries in batches.
      */
     public static final int V5 = 5;
 

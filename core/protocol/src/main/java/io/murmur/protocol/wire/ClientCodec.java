@@ -40,6 +40,7 @@ final class ClientCodec {
     private static final int LOCAL_CHANGE = 26;
     private static final int VIEW = 8;
     private static final int TRANSFER = 7;
+    private static final int BULK_PUT = 9;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
@@ -67,7 +68,8 @@ final class ClientCodec {
                 || type == ACQUIRE_TAG
                 || type == LOCAL_CHANGE
                 || type == VIEW
-                || type == TRANSFER;
+                || type == TRANSFER
+                || type == BULK_PUT;
     }
 
     static boolean isReply(int type) {
@@ -117,6 +119,16 @@ final class ClientCodec {
             FieldCodec.writeBoolean(out, m.sloppy());
             header.writeOrigin(out, m.origin(), null);
             TagCodec.write(out, m.tags());
+        } else if (request instanceof ClientRequest.BulkPut m) {
+            header.writeRequest(out, BULK_PUT, m);
+            out.writeCount(m.entries().size(), ClientRequest.MAX_BATCH);
+            for (ClientRequest.BulkEntry entry : m.entries()) {
+                CellCodec.writeKey(out, entry.key());
+                CellCodec.writeValue(out, entry.value());
+                out.writeLong(entry.expiresAtMillis());
+            }
+            FieldCodec.writeLevel(out, m.level());
+            header.writeOrigin(out, m.origin(), null);
         } else if (request instanceof ClientRequest.DeleteAll m) {
             header.writeRequest(out, DELETE_ALL, m);
             out.writeCount(m.keys().size(), ClientRequest.MAX_BATCH);
@@ -273,6 +285,14 @@ final class ClientCodec {
                         header.readOrigin(in, null),
                         TagCodec.read(in));
             }
+            case BULK_PUT ->
+                new ClientRequest.BulkPut(
+                        id,
+                        epoch,
+                        deadline,
+                        FieldCodec.readList(in, ClientRequest.MAX_BATCH, ClientCodec::readBulkEntry),
+                        FieldCodec.readLevel(in),
+                        header.readOrigin(in, null));
             case DELETE_ALL ->
                 new ClientRequest.DeleteAll(
                         id,
@@ -373,6 +393,10 @@ final class ClientCodec {
                         type == CHANGE ? Consistency.SERIAL : Consistency.LOCAL_SERIAL);
             default -> throw new MalformedException("unknown request type: " + type);
         };
+    }
+
+    private static ClientRequest.BulkEntry readBulkEntry(WireReader in) {
+        return new ClientRequest.BulkEntry(CellCodec.readKey(in), CellCodec.readValue(in), in.readLong());
     }
 
     static ClientReply readReply(int type, long id, long epoch, WireReader in) {

@@ -2,7 +2,9 @@ package io.murmur.datatypes.collection;
 
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.Root;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue.Kind;
 import io.murmur.protocol.wire.MalformedException;
@@ -123,6 +125,12 @@ public abstract class ExpiringElements<P> extends NamedElements {
      */
     public final long firstExpiresAtMillis() {
         return layout instanceof PagedTable<P> table ? table.firstExpiresAtMillis() : Cell.NEVER;
+    }
+
+    /** Returns whether a root belongs to a hash or set in which some element has an expiry time. */
+    public static boolean hasExpiringElements(StoredRoot root) {
+        return (root.kind() == TypedValue.Kind.PAGED_HASH || root.kind() == TypedValue.Kind.PAGED_SET)
+                && !root.isEmpty(PagedTable.EXPIRING);
     }
 
     /**

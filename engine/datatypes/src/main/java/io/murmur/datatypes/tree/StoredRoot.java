@@ -228,6 +228,12 @@ public final class StoredRoot {
                 .sum();
     }
 
+    /** Returns whether one of the trees has no entries. */
+    public boolean isEmpty(int tree) {
+        List<List<Subtree>> trees = treesReader().readAll(StoredRoot::readTopLevels);
+        return tree >= trees.size() || trees.get(tree).stream().allMatch(subtree -> subtree.count() == 0);
+    }
+
     /**
      * Returns the root of a copy that carries its pages inline.
      *
@@ -263,6 +269,11 @@ public final class StoredRoot {
         PageReader in = treesReader();
         in.readAll(StoredRoot::readTopLevels);
         return in.references();
+    }
+
+    /** Returns whether this is the root of a collection that needs no stored page and has no {@link #fallback}. */
+    public boolean isSelfContained() {
+        return kind != Kind.PAGED_STRING && fallbackOffset == value.length && walk().isDone();
     }
 
     /** Starts a traversal of the reachable pages that are not inline. */

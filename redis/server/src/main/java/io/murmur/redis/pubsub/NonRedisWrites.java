@@ -1,5 +1,6 @@
 package io.murmur.redis.pubsub;
 
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -36,8 +37,21 @@ public final class NonRedisWrites {
                 collectionChanged(view, result.effect(), listener);
             case ClientRequest.PutAll all ->
                 batch(all.keys(), reply, "set", KeyChange.overwritten(all.timeToLiveMillis()), listener);
+            case ClientRequest.BulkPut all
+            when reply instanceof ClientReply.Many many -> bulkPut(all.entries(), many.results(), listener);
             case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
             default -> {}
+        }
+    }
+
+    private static void bulkPut(List<ClientRequest.BulkEntry> entries, List<Result> results, Listener listener) {
+        for (int i = 0; i < entries.size(); i++) {
+            ClientRequest.BulkEntry entry = entries.get(i);
+            if (results.get(i) instanceof Written) {
+                // Only the sign of the TTL matters.
+                long ttlMillis = entry.expiresAtMillis() == Cell.NEVER ? ClientRequest.TTL_NONE : 1;
+                listener.written(entry.key(), "set", KeyChange.overwritten(ttlMillis));
+            }
         }
     }
 

@@ -113,6 +113,28 @@ final class RdbFileTest {
         assertThat(others).isEmpty();
     }
 
+    /** Each file is the snapshot that a master in cluster mode has sent to a replica. */
+    @ParameterizedTest
+    @ValueSource(strings = {"redis-7.0", "redis-7.2", "redis-8.8.0", "valkey-9.1.0"})
+    void readsSnapshotsOfClusterMode(String release) throws Exception {
+        List<String> others = new ArrayList<>();
+        assertThat(read(file(release + "-cluster"), others))
+                .containsEntry("0 text Text", 4_102_444_800_123L)
+                .containsKeys("0 hash Fields", "0 set Members", "0 list Elements", "0 zset SortedMembers", "0 s Stream")
+                .hasSize(6);
+        assertThat(others).containsExactly("#!lua name=lib");
+    }
+
+    @Test
+    void skipsAuxiliaryDataOfModules() throws Exception {
+        // A 64-bit module id, when the data was saved, a number, a string, a double, and the end marker.
+        String auxiliary = "\367\201moduleid\2\1" + "\2\7" + "\5\2ab" + "\4eightbyt" + "\0";
+        String file = "REDIS0014" + auxiliary + "\0\1k\1v" + auxiliary + "\377" + "\0".repeat(Long.BYTES);
+        List<String> others = new ArrayList<>();
+        assertThat(read(file.getBytes(ISO_8859_1), others)).containsOnlyKeys("0 k Text");
+        assertThat(others).isEmpty();
+    }
+
     @Test
     void rejectsOnlyTheKeyWithMetadataOfModule() throws Exception {
         String metadata = "\363\1name\2\7\0";
