@@ -17,7 +17,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -72,7 +71,6 @@ class MigrationGuideTest {
 
         String exits(int expected) throws Exception {
             assertThat(exitCode.get()).as("%s", output).isEqualTo(expected);
-            System.out.println(Instant.now() + "\n" + output);
             return output.toString();
         }
     }

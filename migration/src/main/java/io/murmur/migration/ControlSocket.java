@@ -146,7 +146,7 @@ final class ControlSocket implements AutoCloseable {
         return new PrintWriter(Channels.newOutputStream(channel), true, UTF_8);
     }
 
-    /** Sends a request to the migration that runs in a state folder, passes its output on, and returns its exit code. */
+    /** Sends a request to the migration in a state folder, passes its output on, and returns its exit code. */
     static int request(Path folder, String request, Consumer<String> out) throws IOException {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             try {

@@ -157,6 +157,7 @@ final class CutOver {
                 if (isFirst) {
                     out.accept(problem + " within " + maxWait.toSeconds() + " s");
                 }
+                compareChanged();
             }
             verifyLastChanges();
             try {
@@ -172,16 +173,17 @@ final class CutOver {
         }
     }
 
-    /** Runs a round, and returns whether no key is written for a while. Keys may still expire. */
+    /** Drains, and returns whether no key was written for a while, apart from expiry. */
     private boolean isQuiet() throws IOException, InterruptedException {
-        round();
         Set<DatabaseKey> recent = ConcurrentHashMap.newKeySet();
         loop.listen(key -> {
             changed.add(key);
             recent.add(key);
         });
-        Thread.sleep(QUIET_TIME);
-        loop.run(Follower::drain);
+        long start = nanoTime.getAsLong();
+        do {
+            loop.run(Follower::drain);
+        } while (since(start).compareTo(QUIET_TIME) < 0);
         loop.listen(changed::add);
         return origin.metadata().missing(List.copyOf(recent)).size() == recent.size();
     }
@@ -200,7 +202,8 @@ final class CutOver {
         long shortestNanos = Long.MAX_VALUE;
         for (int roundsWithoutGain = 0; ; ) {
             long start = nanoTime.getAsLong();
-            long keys = round();
+            loop.run(Follower::drain);
+            long keys = compareChanged();
             Duration time = since(start);
             out.accept("verified " + keys + " changed keys in " + time.toMillis() + " ms");
             roundsWithoutGain = time.toNanos() < shortestNanos * 0.9 ? 0 : roundsWithoutGain + 1;
@@ -212,8 +215,7 @@ final class CutOver {
     }
 
     /** Compares the changed keys, leaves those that mismatch to the next round, and returns the number of keys. */
-    private long round() throws IOException, InterruptedException {
-        loop.run(Follower::drain);
+    private long compareChanged() throws IOException, InterruptedException {
         return changed.take(keys -> verifier.compareQuickly(keys).forEach(changed::add));
     }
 

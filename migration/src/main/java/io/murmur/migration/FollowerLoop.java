@@ -99,7 +99,7 @@ final class FollowerLoop implements FollowerAccess, AutoCloseable {
         }
     }
 
-    /** {@inheritDoc} An interrupt takes effect only before the task starts, because the task may use the caller's data. */
+    /** {@inheritDoc} An interrupt takes effect only before the task starts, which may use the caller's data. */
     @Override
     public void run(Task task) throws IOException, InterruptedException {
         Request request = new Request(task, new CompletableFuture<>());

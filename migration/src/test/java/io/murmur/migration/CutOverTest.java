@@ -235,11 +235,17 @@ class CutOverTest {
         assertThat(events).isEmpty();
     }
 
+    private void writeEachSecond(KeyState state) {
+        nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        follower.write(state);
+    }
+
     @Test
     void wayBackFailsWhileChangesArrive() throws Exception {
-        hooks.put("drain", event -> follower.write(string("key", "2")));
+        hooks.put("drain", event -> writeEachSecond(string("key", "2")));
 
-        assertThatThrownBy(() -> cutOver().withoutPause(Duration.ZERO)).hasMessageContaining("changes keep arriving");
+        assertThatThrownBy(() -> cutOver().withoutPause(MAX_PAUSE)).hasMessageContaining("changes keep arriving");
+        assertThat(lines).containsOnlyOnce("changes keep arriving; stop the applications that write to Redis within 5 s");
 
         assertThat(events).isEmpty();
         assertFollowingContinues();
@@ -247,7 +253,7 @@ class CutOverTest {
 
     @Test
     void wayBackSucceedsWhileKeysExpire() throws Exception {
-        hooks.put("drain", event -> follower.write(KeyState.absent(key("expired"))));
+        hooks.put("drain", event -> writeEachSecond(KeyState.absent(key("expired"))));
 
         cutOver().withoutPause(Duration.ZERO);
 

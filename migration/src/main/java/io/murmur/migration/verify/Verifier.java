@@ -201,8 +201,8 @@ public final class Verifier {
     }
 
     /**
-     * Compares the libraries that do not change meanwhile. All caches of a cluster share its libraries, so an additional
-     * one is mentioned, but is no difference.
+     * Compares the libraries that do not change meanwhile. All caches of a cluster share its libraries, so an
+     * additional one is mentioned, but is no difference.
      */
     private void compareLibraries() throws IOException, InterruptedException {
         Map<String, String> before = origin.metadata().libraries();
