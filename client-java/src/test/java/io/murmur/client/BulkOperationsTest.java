@@ -48,7 +48,7 @@ class BulkOperationsTest {
                     .putAll(entries, RequestOptions.defaults().timeout(Duration.ofMinutes(1)))
                     .join();
 
-            assertThat(failures).containsOnlyKeys(entries.getFirst().key());
+            assertThat(failures).containsOnlyKeys(entries.get(0).key());
             assertThat(attempts).hasValue(FAILED_ATTEMPTS + 1);
         }
     }

@@ -46,7 +46,7 @@ public final class BulkOperations {
     public CompletableFuture<Map<Key, MurmurException>> putAll(List<BulkEntry> entries, RequestOptions given) {
         DefaultRequestOptions options = DefaultRequestOptions.of(given);
         PendingCall call = call(
-                entries.getFirst().key(),
+                entries.get(0).key(),
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.BulkPut(id, epoch, deadline, entries, options.wireLevel(), origin),
                 options);
