@@ -2,10 +2,10 @@ package io.murmur.migration.load;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.datatypes.tree.Page;
+import io.murmur.datatypes.tree.PageLists;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Key;
-import io.murmur.node.transfer.PageLists;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;

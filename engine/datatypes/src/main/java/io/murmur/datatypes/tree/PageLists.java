@@ -1,7 +1,5 @@
-package io.murmur.node.transfer;
+package io.murmur.datatypes.tree;
 
-import io.murmur.datatypes.tree.Page;
-import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Limits;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.wire.WireReader;
