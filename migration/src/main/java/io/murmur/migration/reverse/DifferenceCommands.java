@@ -61,7 +61,7 @@ final class DifferenceCommands {
         if (!after.isPaged()
                 || !StoredRoot.of(before).id().equals(StoredRoot.of(after).id())
                 // The comparison would read more removed data than there is left.
-                || before.totalBytes() > 3 * after.totalBytes()) {
+                || (after.isCollection() && before.totalBytes() > 3 * after.totalBytes())) {
             return null;
         }
         Root older = Root.decode(before, pages);

@@ -94,7 +94,7 @@ final class RedisUpdater {
         redis.write(replacements);
         for (StoredState state : written) {
             TypedValue value = state.value();
-            if (value != null && value.isPaged() && value.totalBytes() >= MIN_DIFFERENCE_BYTES) {
+            if (value != null && value.isPaged() && state.totalBytes() >= MIN_DIFFERENCE_BYTES) {
                 roots.put(state.key(), value);
             }
         }
@@ -114,7 +114,7 @@ final class RedisUpdater {
         return masters.tryChange(state.key(), commands);
     }
 
-    /** Returns the commands for a change, or null if there are none or a page has been deleted. */
+    /** Returns the commands for a change, or null if it has no simple form or a page has been deleted. */
     private @Nullable List<byte[][]> difference(DatabaseKey key, TypedValue before, TypedValue after)
             throws IOException {
         MemoryPages pages = new MemoryPages(TreeShape.DEFAULT, () -> new CollectionId(0, 0, 0));

@@ -1,5 +1,7 @@
 package io.murmur.migration.reverse;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.common.collect.Sets;
 import io.murmur.client.ChangeEvent;
 import io.murmur.datatypes.collection.BinaryString;
@@ -76,8 +78,11 @@ public final class ReverseFollower implements Follower {
     /** The feeds of the databases that exist. */
     private final Map<Integer, DatabaseFeed> feeds = new TreeMap<>();
 
-    /** The positions of the other databases. {@link ChangePosition#START} means that Redis has no keys there either. */
+    /** The positions at which the feeds of the other databases will start. */
     private final Map<Integer, ChangePosition> idlePositions = new HashMap<>();
+
+    /** The databases that are known not to exist in Murmur. */
+    private final Set<Integer> missingDatabases = new HashSet<>();
 
     /** The changes that the feeds have delivered and Redis has not acknowledged. */
     private final Map<DatabaseKey, StoredState> unwritten = new LinkedHashMap<>();
@@ -263,9 +268,9 @@ public final class ReverseFollower implements Follower {
         Set<MasterIdentity> current = masters.refresh();
         if (!knownMasters.stream().allMatch(known -> current.stream().anyMatch(now -> now.continues(known)))) {
             startCopy("Redis has restarted or failed over, and may have lost writes");
-            closeFeeds();
+            ALL_DATABASES.forEach(this::dropFeed);
             idlePositions.clear();
-            unwritten.clear();
+            missingDatabases.clear();
             updater.reset();
         }
         if (!current.equals(knownMasters)) {
@@ -300,28 +305,30 @@ public final class ReverseFollower implements Follower {
 
     /** Opens and closes feeds as databases are created and dropped. */
     private void updateFeeds() throws IOException {
+        ChangePosition beforeCreation =
+                ChangePosition.since(murmur.nowMillis() - ChangePosition.MAX_WRITE_DELAY.toMillis());
         List<Integer> existing = murmur.databases();
-        for (int database : ALL_DATABASES) {
-            if (!filter.includes(database) || (existing.contains(database) && feeds.containsKey(database))) {
-                continue;
-            }
-            ChangePosition position = idlePositions.remove(database);
-            if (existing.contains(database)) {
-                feeds.put(
-                        database,
-                        new DatabaseFeed(murmur.cache(database), position == null ? ChangePosition.START : position));
-            } else {
-                DatabaseFeed dropped = feeds.remove(database);
-                if (dropped != null) {
-                    dropped.close();
-                    unwritten.keySet().removeIf(key -> key.database() == database);
-                }
-                if (!ChangePosition.START.equals(position)) {
+        for (int database : Sets.filter(ALL_DATABASES, filter::includes)) {
+            if (!existing.contains(database)) {
+                if (missingDatabases.add(database)) {
+                    dropFeed(database);
                     unpruned.add(database);
                 }
-                idlePositions.put(database, ChangePosition.START);
+                idlePositions.put(database, beforeCreation);
+            } else if (!feeds.containsKey(database)) {
+                missingDatabases.remove(database);
+                ChangePosition position = requireNonNullElse(idlePositions.remove(database), ChangePosition.START);
+                feeds.put(database, new DatabaseFeed(murmur.cache(database), position));
             }
         }
+    }
+
+    private void dropFeed(int database) {
+        DatabaseFeed feed = feeds.remove(database);
+        if (feed != null) {
+            feed.close();
+        }
+        unwritten.keySet().removeIf(key -> key.database() == database);
     }
 
     private void copyLibraries() throws IOException {
@@ -397,14 +404,9 @@ public final class ReverseFollower implements Follower {
         return counters.progress(murmur.nowMillis());
     }
 
-    private void closeFeeds() {
-        feeds.values().forEach(DatabaseFeed::close);
-        feeds.clear();
-    }
-
     @Override
     public void close() {
-        closeFeeds();
+        feeds.values().forEach(DatabaseFeed::close);
         if (murmurConnection != null) {
             murmurConnection.close();
         }

@@ -4,6 +4,7 @@ import io.murmur.client.ChangeEvent;
 import io.murmur.client.EntryVersion;
 import io.murmur.client.ReadResult;
 import io.murmur.datatypes.collection.ExpiringValue;
+import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyState;
@@ -46,9 +47,12 @@ public record StoredState(DatabaseKey key, @Nullable TypedValue value, long expi
         return new StoredState(key, null, Cell.NEVER, 0);
     }
 
-    /** Returns the size of the value with all its pages. */
+    /** Returns the size of the value with all its pages, and with the zeros that a large string does not store. */
     public long totalBytes() {
-        return value == null ? 0 : value.totalBytes();
+        if (value == null) {
+            return 0;
+        }
+        return value.isPagedString() ? StringValue.lengthOf(value) : value.totalBytes();
     }
 
     /** Returns the expiry time of the key itself, regardless of its fields. */

@@ -77,6 +77,7 @@ class DifferenceCommandsTest {
     }
 
     @Tag("redis")
+    @Tag("soak")
     @ParameterizedTest
     @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
     void laterReleasesEndUpWithTheSameValues(RedisRelease release) throws IOException {

@@ -20,8 +20,10 @@ import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.reverse.ReverseFollower;
+import io.murmur.migration.target.MurmurDataset;
 import io.murmur.migration.target.MurmurTarget;
 import io.murmur.model.TypedValue;
+import io.murmur.redis.rdb.RedisValue;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +31,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -208,7 +212,7 @@ class ReverseFollowerTest {
     @Tag("soak")
     void deletesTheKeysOfFlushedAndDroppedDatabases() throws Exception {
         connectToStandalone();
-        onMurmur("SET flushed 1", "SELECT 4", "SET dropped 1");
+        onMurmur("SELECT 4", "SET flushed 1");
         assertEqualAfterDrain(1);
 
         onMurmur("FLUSHDB", "SELECT 0", "SET added 1");
@@ -235,6 +239,43 @@ class ReverseFollowerTest {
         onMurmur("DEL miss", "RPUSH list a", "HSET hash a b", "SETRANGE string 70000 b", "APPEND string c");
         assertEqualAfterDrain(1);
         assertThat(redis.run(redis.master(), "INFO commandstats")).contains("cmdstat_restore:calls=2,");
+    }
+
+    @Test
+    @Tag("soak")
+    @Timeout(900)
+    void followsBusyCollectionsOfAMillionElementsWithoutCopyingThemAgain() throws Exception {
+        connectToStandalone();
+        int size = 1_000_000;
+        List<byte[]> elements = IntStream.range(0, size)
+                .mapToObj(i -> Integer.toString(i).getBytes(UTF_8))
+                .toList();
+        List<RedisValue.ScoredMember> members = IntStream.range(0, size)
+                .mapToObj(i -> new RedisValue.ScoredMember(elements.get(i), i))
+                .toList();
+        try (MurmurDataset dataset = new MurmurDataset(target, filter, folder)) {
+            dataset.write(List.of(
+                    new KeyState(key("list"), new RedisValue.Elements(elements), RedisValue.Field.NEVER),
+                    new KeyState(key("zset"), new RedisValue.SortedMembers(members), RedisValue.Field.NEVER)));
+        }
+        follower.drain();
+        onRedis("CONFIG RESETSTAT");
+
+        FutureTask<Boolean> writes = new FutureTask<>(() -> {
+            Random random = new Random(1);
+            for (int i = 0; i < 2000; i++) {
+                onMurmur("LPUSH list " + i, "RPOP list", "ZINCRBY zset " + i + " " + random.nextInt(size));
+            }
+            return true;
+        });
+        Thread.ofPlatform().start(writes);
+        while (!writes.isDone()) {
+            follower.step();
+        }
+        writes.get();
+
+        assertEqualAfterDrain(1);
+        assertThat(redis.run(redis.master(), "INFO commandstats")).doesNotContain("cmdstat_restore", "cmdstat_rename");
     }
 
     @Test
