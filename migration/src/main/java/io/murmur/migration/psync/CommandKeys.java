@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Finds the keys of commands, from the descriptions that Murmur's {@code COMMAND} returns. Not thread-safe. */
 final class CommandKeys {
@@ -41,6 +42,12 @@ final class CommandKeys {
             int option = command.indexOf("db", 3);
             int database = option < 0 ? command.database() : (int) command.number(option + 1);
             return List.of(command.key(1), new DatabaseKey(database, command.arguments()[2]));
+        }
+        if (command.name().equals("msetex")) {
+            // The command may be too large to send.
+            return IntStream.range(0, (int) command.number(1))
+                    .mapToObj(index -> command.key(2 + 2 * index))
+                    .toList();
         }
         Range range = rangeByName.get(command.name());
         if (range == null || (range.first() == 0 && !range.isMovable())) {

@@ -2,8 +2,6 @@ package io.murmur.migration.psync;
 
 import com.google.common.hash.Hashing;
 import io.murmur.migration.data.DatabaseKey;
-import io.murmur.redis.rdb.DumpException;
-import io.murmur.redis.rdb.DumpPayload;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -129,14 +127,17 @@ final class Expiries {
                     remove(key);
                 }
             }
-            case "hset", "hmset" -> setFields(command, 2, 2, NEVER);
-            case "hdel" -> setFields(command, 2, 1, NEVER);
-            case "hpersist", "hgetdel" -> setFields(command, 4, 1, NEVER);
+            case "hset", "hmset" -> removeFields(command, 2, 2);
+            case "hdel" -> removeFields(command, 2, 1);
+            case "hpersist", "hgetdel" -> removeFields(command, 4, 1);
             case "hsetex" -> {
-                int list = command.indexOf("fields", 2);
+                // Options may precede or follow the fields.
+                int first = command.indexOf("fields", 2) + 2;
+                int end = first + 2 * (int) command.number(first - 1);
                 int time = command.indexOf("pxat", 2);
-                if (time >= 0 && time < list) {
-                    setFields(command, list + 2, 2, command.number(time + 1));
+                time = time < first ? time : command.indexOf("pxat", end);
+                for (int index = first; time >= 0 && index < end; index += 2) {
+                    setField(key, command.arguments()[index], command.number(time + 1));
                 }
             }
             case "hpexpireat" -> {
@@ -168,10 +169,9 @@ final class Expiries {
     private void restore(SourceCommand command, DatabaseKey key) {
         long expiresAtMillis = command.number(2) == 0 ? NEVER : command.number(2);
         remove(key);
-        try {
-            add(key, DumpPayload.read(command.arguments()[3], Integer.MAX_VALUE), expiresAtMillis);
-        } catch (DumpException e) {
-            // Murmur rejects the command too, so the key is copied or stops the migration.
+        RedisValue value = command.payload();
+        if (value != null) {
+            add(key, value, expiresAtMillis);
         }
     }
 
@@ -184,11 +184,9 @@ final class Expiries {
         }
     }
 
-    private void setFields(SourceCommand command, int first, int step, long expiresAtMillis) {
-        if (expiresAtMillis != NEVER || !fields.isEmpty()) {
-            for (int index = first; index < command.size(); index += step) {
-                setField(command.key(1), command.arguments()[index], expiresAtMillis);
-            }
+    private void removeFields(SourceCommand command, int first, int step) {
+        for (int index = first; index < command.size() && !fields.isEmpty(); index += step) {
+            setField(command.key(1), command.arguments()[index], NEVER);
         }
     }
 

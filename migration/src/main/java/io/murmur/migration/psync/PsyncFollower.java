@@ -104,11 +104,9 @@ public final class PsyncFollower implements Follower {
         long startNanos = System.nanoTime();
         Run current = prepare();
         SyncState state = current.state();
-        List<ShardStream> idle = new ArrayList<>(state.streams());
+        boolean isIdle = true;
         for (ShardStream stream : state.startedStreams()) {
-            if (current.applier().applyBatch(stream, Long.MAX_VALUE)) {
-                idle.remove(stream);
-            }
+            isIdle &= !current.applier().applyBatch(stream, Long.MAX_VALUE);
         }
         if (topologyCheck.isDue()) {
             followTopology(state);
@@ -120,11 +118,11 @@ public final class PsyncFollower implements Follower {
         if (!isBehind) {
             copySomeStaleKeys(current);
         }
-        if (!isBehind || idle.containsAll(state.streams())) {
+        if (!isBehind || isIdle) {
             Thread.sleep(BATCH_INTERVAL.minusNanos(System.nanoTime() - startNanos));
         }
-        for (ShardStream stream : idle) {
-            if (state.streams().contains(stream)) {
+        if (isIdle) {
+            for (ShardStream stream : state.streams()) {
                 stream.receiver().checkLink();
             }
         }
@@ -132,10 +130,12 @@ public final class PsyncFollower implements Follower {
 
     private void copySomeStaleKeys(Run current) throws IOException, InterruptedException {
         StaleKeys stale = current.state().staleKeys();
-        if (stale.size() < KEYS_PER_COPY) {
+        int before = stale.size();
+        readAtOffsets(current, stale.next(KEYS_PER_COPY), states -> write(current, states));
+        // Slots wait while there are enough keys to copy, which bounds the number of stale keys.
+        if (before - stale.size() < KEYS_PER_COPY / 2) {
             current.handover().handOverSome();
         }
-        readAtOffsets(current, stale.next(KEYS_PER_COPY), states -> write(current, states));
         if (expiryPurge.isDue()) {
             long millis = System.currentTimeMillis() - EXPIRY_RETENTION.toMillis();
             catchUp(current);
@@ -155,7 +155,7 @@ public final class PsyncFollower implements Follower {
             SyncState state = current.state();
             if (removeLostStreams(state)) {
                 if (!state.isLoaded()) {
-                    current.snapshots().load(session, folder);
+                    current.snapshots().load(session, replica, folder);
                     copyFunctions(state.streams().getFirst());
                     state.setLoaded();
                 }
@@ -414,12 +414,14 @@ public final class PsyncFollower implements Follower {
                     state.save();
                 }
             } else if (command.name().equals("flushall")) {
-                session.flush(null);
+                session.flush(replica.databases());
             } else if (command.name().equals("swapdb")) {
-                discardRun();
-                throw new IOException("the source has swapped two databases, so all keys are copied again");
+                if (filter.includes((int) command.number(1)) || filter.includes((int) command.number(2))) {
+                    discardRun();
+                    throw new IOException("the source has swapped two databases, so all keys are copied again");
+                }
             } else if (filter.includes(command.database()) && command.database() < Database.COUNT) {
-                session.flush(command.database());
+                session.flush(List.of(command.database()));
             }
         }
     }

@@ -143,7 +143,13 @@ final class ReplicationLink implements AutoCloseable {
                 onProgress.accept(received);
                 int end = held + count;
                 held = mark == null ? 0 : Math.min(end, END_MARK_BYTES);
-                file.write(buffer, 0, end - held);
+                try {
+                    file.write(buffer, 0, end - held);
+                } catch (IOException e) {
+                    // A retry would make the master fork again, and fail in the same way.
+                    throw new MigrationException("cannot write " + path + ": " + e.getMessage()
+                            + ". Free disk space, or pass another --state folder");
+                }
                 System.arraycopy(buffer, end - held, buffer, 0, held);
                 if (mark != null && Arrays.equals(buffer, 0, held, mark, 0, END_MARK_BYTES)) {
                     return;

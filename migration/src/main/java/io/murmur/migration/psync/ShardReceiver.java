@@ -133,7 +133,7 @@ final class ShardReceiver implements AutoCloseable {
         return true;
     }
 
-    /** Sets the offset that is reported to the master. */
+    /** Sets the offset up to which the commands are applied. */
     void setAppliedOffset(long offset) {
         appliedOffset = offset;
         Long arrival = arrivals.floorKey(offset);
@@ -218,7 +218,8 @@ final class ShardReceiver implements AutoCloseable {
         while (since(receivedNanos).compareTo(SILENCE_TIMEOUT) < 0) {
             connectedNanos = System.nanoTime();
             if (since(acknowledgedNanos).compareTo(ACK_INTERVAL) >= 0) {
-                from.acknowledge(appliedOffset);
+                // FAILOVER would promote the first replica that has acknowledged everything.
+                from.acknowledge(Math.max(0, appliedOffset - 1));
                 acknowledgedNanos = System.nanoTime();
             }
             int count = from.read(buffer);

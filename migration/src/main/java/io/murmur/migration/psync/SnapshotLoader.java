@@ -5,6 +5,7 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.load.RdbLoader;
+import io.murmur.migration.target.MurmurDataset;
 import io.murmur.migration.target.MurmurTarget;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RedisValue;
@@ -46,8 +47,8 @@ final class SnapshotLoader {
         return bytes;
     }
 
-    /** Waits for the snapshots, clears the cache and writes them. After a failure, a new call starts again. */
-    void load(TargetSession session, Path tempFolder) throws IOException, InterruptedException {
+    /** Waits for the snapshots, clears the migrated databases, and writes them. After a failure, a new call starts again. */
+    void load(TargetSession session, MurmurDataset replica, Path tempFolder) throws IOException, InterruptedException {
         for (ShardStream stream : state.streams()) {
             while (!stream.hasStarted()) {
                 stream.receiver().checkLink();
@@ -57,7 +58,8 @@ final class SnapshotLoader {
         keys.set(0);
         bytes = 0;
         isWriting = true;
-        session.flush(null);
+        session.flush(replica.databases());
+        session.fence();
         session.setCheckpoint(state.id());
         RdbLoader loader = new RdbLoader(target.client(), tempFolder);
         for (ShardStream stream : state.streams()) {

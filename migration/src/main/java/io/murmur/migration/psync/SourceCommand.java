@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.model.Slots;
+import io.murmur.redis.rdb.DumpException;
+import io.murmur.redis.rdb.DumpPayload;
+import io.murmur.redis.rdb.RedisValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -97,7 +100,27 @@ record SourceCommand(int database, String name, byte[][] arguments) {
             case "sort" -> indexOf("by", 2) >= 0 || indexOf("get", 2) >= 0;
             // Redis 8.8 replaces an approximate MINID with the first remaining entry, although ACKED leaves gaps.
             case "xadd", "xtrim" -> indexOf("acked", 2) >= 0 && indexOf("minid", 2) >= 0;
+            case "restore" -> payload() == null;
             default -> false;
+        };
+    }
+
+    /** Returns the value of a {@code RESTORE}, or null if Murmur cannot store it. */
+    @Nullable
+    RedisValue payload() {
+        try {
+            return DumpPayload.read(arguments[3], Integer.MAX_VALUE);
+        } catch (DumpException e) {
+            return null;
+        }
+    }
+
+    /** Returns those of this command's keys that it may change. */
+    List<DatabaseKey> writtenKeys(List<DatabaseKey> keys) {
+        return switch (name) {
+            case "copy", "sort", "georadius", "georadiusbymember" -> List.of(keys.getLast());
+            case "bitop" -> List.of(key(2));
+            default -> name.endsWith("store") || name.equals("pfmerge") ? List.of(key(1)) : keys;
         };
     }
 

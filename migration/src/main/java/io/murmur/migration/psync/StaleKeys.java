@@ -49,7 +49,7 @@ final class StaleKeys {
     }
 
     /**
-     * Records a command. If it has read a stale or expired value, all its keys become stale.
+     * Records a command. If it has read a stale or expired value, the keys that it writes become stale.
      *
      * @param nowMillis a time on Murmur's clocks that is not before the command was applied
      */
@@ -57,7 +57,7 @@ final class StaleKeys {
         if (Expiries.readsValues(command)
                 && commandKeys.stream()
                         .anyMatch(key -> keys.contains(key) || expiries.dependsOnExpired(command, key, nowMillis))) {
-            addAll(commandKeys);
+            addAll(command.writtenKeys(commandKeys));
         }
         expiries.update(command, commandKeys);
     }

@@ -25,14 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the logged commands to Murmur exactly once, in batches of whole transactions. Each batch is one Murmur
- * transaction, which also stores the offsets of all streams in the checkpoint.
+ * Applies the logged commands to Murmur exactly once, in batches. Each batch is one Murmur transaction, which also
+ * stores the offsets of all streams in the checkpoint. A source transaction is split only at a command without keys.
  *
  * <p>All methods block. Not thread-safe.
  */
 final class StreamApplier {
     private static final Logger LOG = LoggerFactory.getLogger(StreamApplier.class);
     private static final int MAX_BATCH_BYTES = 256 << 10;
+
+    /** Batches shrink if they take longer, so that they stay far below Murmur's request timeout. */
+    private static final Duration MAX_BATCH_TIME = Duration.ofSeconds(1);
+
+    /** How often one source transaction is tried alone before its keys are copied instead. */
+    private static final int MAX_SINGLE_ATTEMPTS = 3;
 
     /** How long {@link #advance} waits for bytes that the master has already sent. */
     private static final Duration RECEIVE_TIMEOUT = Duration.ofSeconds(5);
@@ -43,7 +49,8 @@ final class StreamApplier {
     private final KeyFilter filter;
     private final Listener listener;
     private final Set<String> reportedCommands = new HashSet<>();
-    private int batchBytes = MAX_BATCH_BYTES;
+    private long batchBytes = MAX_BATCH_BYTES / 16;
+    private int singleAttempts;
     private boolean isInDoubt = true;
 
     /** Receives what the applier does not do itself. */
@@ -63,7 +70,11 @@ final class StreamApplier {
      *
      * @param keys all keys, including skipped ones
      */
-    private record Change(SourceCommand command, List<DatabaseKey> keys) {}
+    private record Change(SourceCommand command, List<DatabaseKey> keys) {
+        List<DatabaseKey> writtenKeys() {
+            return command.writtenKeys(keys);
+        }
+    }
 
     StreamApplier(SyncState state, TargetSession target, KeyFilter filter, Listener listener) {
         this.state = state;
@@ -112,6 +123,7 @@ final class StreamApplier {
                     return false;
                 }
                 changes(stream, batch).forEach(change -> record(change, nowMillis));
+                singleAttempts = 0;
                 stream.setPosition(batch.getLast().end());
             }
         }
@@ -172,26 +184,35 @@ final class StreamApplier {
             stream.setPosition(end);
             return true;
         }
-        // Unless the batch commits, the next attempt is smaller, because its size may be the cause.
-        int nextBatchBytes = Math.min(2 * batchBytes, MAX_BATCH_BYTES);
-        batchBytes = Math.max(1, batchBytes / 2);
+        boolean isSingle = batch.stream().filter(transaction -> !transaction.commands().isEmpty()).count() == 1;
+        // Unless the batch commits in time, the next one is smaller, because its size may be the cause.
+        long bytes = end.offset() - stream.position().offset();
+        long grownBytes = Math.min(Math.max(batchBytes, 2 * bytes), MAX_BATCH_BYTES);
+        batchBytes = Math.max(1, Math.min(batchBytes, bytes) / 2);
+        long startNanos = System.nanoTime();
         isInDoubt = true;
         if (batch.getFirst().isKeyless()) {
             listener.applyKeyless(stream, batch.getFirst().commands().getFirst());
         }
         List<Change> sent = new ArrayList<>(changes);
         sent.removeIf(change -> !change.keys().stream().allMatch(filter::includes));
+        if (isSingle && ++singleAttempts > MAX_SINGLE_ATTEMPTS && !sent.isEmpty()) {
+            copyInstead(sent, new Rejected(Map.of(), "its transaction has failed " + MAX_SINGLE_ATTEMPTS + " times"));
+        }
         while (true) {
             List<SourceCommand> commands = sent.stream().map(Change::command).toList();
             switch (target.commit(commands, checkpoint(stream, end.offset()))) {
                 case Committed committed -> {
                     isInDoubt = false;
-                    batchBytes = nextBatchBytes;
+                    if (System.nanoTime() - startNanos < MAX_BATCH_TIME.toNanos()) {
+                        batchBytes = grownBytes;
+                    }
+                    singleAttempts = 0;
                     finish(stream, batch, changes, sent, committed);
                     return true;
                 }
                 case Rejected rejected
-                when rejected.errors().isEmpty() && batch.size() > 1 -> {
+                when rejected.errors().isEmpty() && !isSingle -> {
                     isInDoubt = false;
                     return true;
                 }
@@ -284,7 +305,7 @@ final class StreamApplier {
         for (Change change : changes) {
             record(change, committed.nowMillis());
             String error = errors.get(change);
-            if (error != null && !change.keys().stream().allMatch(state.staleKeys()::contains)) {
+            if (error != null && !change.writtenKeys().stream().allMatch(state.staleKeys()::contains)) {
                 markFailed(change, error);
                 hasFailed = true;
             }
@@ -296,7 +317,7 @@ final class StreamApplier {
     }
 
     private void markFailed(Change change, String error) {
-        state.staleKeys().addAll(change.keys());
+        state.staleKeys().addAll(change.writtenKeys());
         String name = change.command().name().toUpperCase(Locale.ROOT);
         if (reportedCommands.add(name)) {
             LOG.warn(
@@ -311,8 +332,8 @@ final class StreamApplier {
         List<DatabaseKey> included = included(change.keys());
         state.staleKeys().applied(change.command(), change.keys(), nowMillis);
         if (included.size() < change.keys().size() || change.command().mayDiverge()) {
-            state.staleKeys().addAll(included);
+            state.staleKeys().addAll(change.writtenKeys());
         }
-        listener.changed(included);
+        listener.changed(included(change.writtenKeys()));
     }
 }

@@ -138,10 +138,10 @@ final class SyncState implements AutoCloseable {
     void removeStream(ShardStream stream) throws IOException {
         stream.receiver().close();
         streams.remove(stream);
+        deleteUnusedFolders();
         if (isLoaded) {
             save();
         }
-        deleteUnusedFolders();
     }
 
     private void deleteUnusedFolders() throws IOException {

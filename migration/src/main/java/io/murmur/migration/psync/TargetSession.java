@@ -84,16 +84,13 @@ final class TargetSession implements AutoCloseable {
         return reply;
     }
 
-    /** Deletes the keys of one database, or of all if it is null. */
-    void flush(@Nullable Integer database) throws IOException {
-        for (Object reply : pipeline(
-                database == null
-                        ? List.<byte[][]>of(command("FLUSHALL"))
-                        : List.of(command("SELECT", database), command("FLUSHDB")))) {
-            succeeded(reply);
-        }
-        if (database == null || database == 0) {
-            checkpoint = null;
+    /** Deletes the keys of some databases. The checkpoint is in database 0. */
+    void flush(List<Integer> databases) throws IOException {
+        for (int database : databases) {
+            for (Object reply : pipeline(List.of(command("SELECT", database), command("FLUSHDB")))) {
+                succeeded(reply);
+            }
+            checkpoint = database == 0 ? null : checkpoint;
         }
     }
 

@@ -32,6 +32,8 @@ class StaleKeysTest {
         "set A v pxat 50; mset A w; incr A, ''",
         "set A v ifeq pxat; incr A, ''",
         "pexpireat A 900; pexpireat A 950; persist A, ''",
+        "pexpireat A 50; zunionstore B 2 A C; bitop and D B E, BD",
+        "hsetex A fields 1 pxat 3 pxat 50; hsetex A fields 1 g 1 pxat 900; hpersist A fields 1 pxat, A",
         "pexpireat A 50; lmove A B left left; sort B store C; incr D, ABC",
         "pexpireat A 50; rpush A x; del A B, A",
         "hsetex A pxat 50 fields 1 f v; hincrby A f 1, A",

@@ -116,7 +116,7 @@ class PsyncFollowerTest {
     }
 
     private TransactionInterceptor.Held loseConnectionDuringTransaction() throws Exception {
-        CompletableFuture<TransactionInterceptor.Held> held = interceptor.holdNext();
+        CompletableFuture<TransactionInterceptor.Held> held = interceptor.holdNext("INCR");
         write("MULTI", "INCR counter", "SELECT 3", "RPUSH list x", "EXEC");
         assertThatThrownBy(follower::drain).isInstanceOf(IOException.class);
         return held.join();
@@ -157,7 +157,7 @@ class PsyncFollowerTest {
         Await.until("the field has expired", () -> onMurmur("HEXISTS hash field").contains("0"));
 
         // The stale keys of this batch are never saved.
-        CompletableFuture<TransactionInterceptor.Held> held = interceptor.holdNext();
+        CompletableFuture<TransactionInterceptor.Held> held = interceptor.holdNext("LMOVE");
         assertThatThrownBy(follower::drain).isInstanceOf(IOException.class);
         assertThat(held.join().deliver()).isTrue();
         assertThat(onMurmur("EXISTS session done")).contains("0");
@@ -238,6 +238,25 @@ class PsyncFollowerTest {
     }
 
     @Test
+    void leavesSkippedDatabaseOfMurmurAlone() throws Exception {
+        followStandalone();
+        write("SELECT 1", "SET other 1");
+        follower.drain();
+        follower.close();
+        start(new KeyFilter(List.of(), Set.of(1)));
+
+        write("FLUSHALL", "SWAPDB 0 2");
+        assertThatThrownBy(follower::drain).hasMessageContaining("swapped");
+        follower.drain();
+
+        assertThat(follower.progress().fullCopies()).isOne();
+        assertThat(KeyspaceSnapshot.of(murmur.redisPort())
+                        .without("murmur:migration")
+                        .size())
+                .isOne();
+    }
+
+    @Test
     void fullCopyAfterBacklogOverflowRemovesDeletedKeys() throws Exception {
         followStandalone("--repl-backlog-size", "16384");
         write("SET deleted 1");
@@ -252,6 +271,32 @@ class PsyncFollowerTest {
         }
 
         assertEqualAfterDrain(1);
+    }
+
+    @Test
+    void copiesKeysOfTransactionThatKeepsFailing() throws Exception {
+        followStandalone();
+        write("INCR counter");
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            interceptor.holdNext("INCR");
+            assertThatThrownBy(follower::drain).isInstanceOf(IOException.class);
+        }
+        CompletableFuture<TransactionInterceptor.Held> fourth = interceptor.holdNext("INCR");
+
+        assertEqualAfterDrain(1);
+        assertThat(fourth).isNotDone();
+    }
+
+    @Test
+    void neverAcknowledgesTheLastByteSoThatFailoverChoosesARealReplica() throws Exception {
+        followStandalone("--repl-ping-replica-period", "3600");
+        write("SET a 1");
+        follower.drain();
+
+        String offset = redis.run(redis.master(), "INFO replication").replaceAll("(?s).*master_repl_offset:(\\d+).*", "$1");
+
+        redis.awaitReply(redis.master(), "INFO replication", ",offset=" + (Long.parseLong(offset) - 1) + ",");
     }
 
     @Test
@@ -273,7 +318,7 @@ class PsyncFollowerTest {
 
     @Test
     void followsSlotThatMovesWhileItsKeysChange() throws Exception {
-        follow(RedisDeployment.of(RedisRelease.REDIS_7_0, folder).cluster(3, 0));
+        follow(RedisDeployment.of(RedisRelease.VALKEY_9_1, folder).cluster(3, 0));
         int slot = new DatabaseKey(0, "b".getBytes(UTF_8)).slot();
         int from = source.shards().stream()
                 .filter(shard -> shard.slots().get(slot))
@@ -303,7 +348,19 @@ class PsyncFollowerTest {
             assertEqualAfterDrain(0);
             assertThat(onMurmur("GET {b}counter")).contains("4");
 
+            // The stale keys of a slot without a stream must not keep that slot from getting one.
+            next.pipeline(IntStream.range(0, 2500)
+                    .mapToObj(i -> List.of("SET", "{b}" + i, "x"))
+                    .toList());
+            follower.drain();
+            next.call("CLUSTER", "FLUSHSLOT", "" + slot);
+            while (follower.progress().pendingKeys() == 0) {
+                follower.step();
+            }
             next.call("FLUSHALL");
+        }
+        while (follower.progress().pendingKeys() > 0) {
+            follower.step();
         }
         assertEqualAfterDrain(0);
     }

@@ -16,6 +16,8 @@ final class TransactionInterceptor implements AutoCloseable {
     private final int serverPort;
     private final AtomicReference<CompletableFuture<Held>> next = new AtomicReference<>();
 
+    private volatile String awaited = "";
+
     /** A transaction whose client has lost its connection, and which the server has not received. */
     record Held(Socket server, byte[] request, CompletableFuture<String> replies) {
         /** Sends the transaction, and returns whether it has committed. */
@@ -44,8 +46,9 @@ final class TransactionInterceptor implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** Holds the next transaction, which must fit in one packet. */
-    CompletableFuture<Held> holdNext() {
+    /** Holds the next transaction with a command. It must fit in one packet. */
+    CompletableFuture<Held> holdNext(String command) {
+        awaited = "\r\n" + command + "\r\n";
         next.set(new CompletableFuture<>());
         return next.get();
     }
@@ -60,7 +63,7 @@ final class TransactionInterceptor implements AutoCloseable {
             byte[] buffer = new byte[1 << 16];
             for (int count; (count = client.getInputStream().read(buffer)) >= 0; ) {
                 CompletableFuture<Held> held =
-                        new String(buffer, 0, count, ISO_8859_1).contains("\r\nEXEC\r\n") ? next.getAndSet(null) : null;
+                        new String(buffer, 0, count, ISO_8859_1).contains(awaited) ? next.getAndSet(null) : null;
                 if (held != null) {
                     held.complete(new Held(server, Arrays.copyOf(buffer, count), undelivered));
                     return;
