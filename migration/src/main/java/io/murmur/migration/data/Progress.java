@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param changes the commands or changed keys that this process has applied
  * @param lagBytes the bytes of the replication stream that are not applied yet, or 0 if there is no stream
  * @param lag the age of the oldest change that may not be applied yet
- * @param pendingKeys the keys that wait to be copied individually
+ * @param pendingKeys the keys that wait to be copied individually; a slot whose keys are not listed yet counts as one
  * @param fullCopies the number of full copies that this process has started
  */
 public record Progress(

@@ -72,6 +72,7 @@ public final class PsyncFollower implements Follower {
     private Consumer<DatabaseKey> listener = key -> {};
     private volatile @Nullable Run run;
     private volatile long totalKeys;
+    private volatile int waitingSlots;
     private boolean mayResume = true;
     private boolean isFinished;
 
@@ -114,6 +115,9 @@ public final class PsyncFollower implements Follower {
         if (save.isDue()) {
             state.save();
         }
+        waitingSlots = state.streams().stream()
+                .mapToInt(stream -> stream.waitingSlots().cardinality())
+                .sum();
         boolean isBehind = lag(state).compareTo(MAX_LAG_FOR_COPIES) > 0;
         if (!isBehind) {
             copySomeStaleKeys(current);
@@ -364,7 +368,7 @@ public final class PsyncFollower implements Follower {
                 changes.get(),
                 receivers.stream().mapToLong(ShardReceiver::lagBytes).sum(),
                 lag(current.state()),
-                current.state().staleKeys().size(),
+                current.state().staleKeys().size() + waitingSlots,
                 fullCopies.get());
     }
 

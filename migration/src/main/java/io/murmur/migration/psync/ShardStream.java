@@ -53,6 +53,13 @@ final class ShardStream {
         return slots;
     }
 
+    /** Returns the slots that the master owns, but whose changes do not come from this stream yet. */
+    BitSet waitingSlots() {
+        BitSet waiting = (BitSet) receiver.shard().slots().clone();
+        waiting.andNot(slots);
+        return waiting;
+    }
+
     /** Returns whether the snapshot has arrived. The methods below need that. */
     boolean hasStarted() {
         return receiver.log() != null;

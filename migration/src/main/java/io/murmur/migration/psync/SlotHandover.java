@@ -47,8 +47,7 @@ final class SlotHandover {
     /** Hands over some of the slots that are waiting. Returns false if there are none, or their stream is not ready. */
     boolean handOverSome() throws IOException, InterruptedException {
         for (ShardStream stream : state.startedStreams()) {
-            BitSet waiting = (BitSet) stream.receiver().shard().slots().clone();
-            waiting.andNot(stream.slots());
+            BitSet waiting = stream.waitingSlots();
             if (!waiting.isEmpty()) {
                 handOver(stream, waiting.stream().limit(MAX_SLOTS).boxed().toList());
                 return true;
@@ -60,7 +59,9 @@ final class SlotHandover {
     private void handOver(ShardStream stream, List<Integer> slots) throws IOException, InterruptedException {
         List<DatabaseKey> keys = advanceAndListSource(stream, slots);
         for (int database : replica.databases()) {
-            keys.addAll(listTarget(database, slots));
+            if (!isEmpty(database)) {
+                keys.addAll(listTarget(database, slots));
+            }
         }
         state.staleKeys().addAll(keys);
         for (ShardStream other : state.streams()) {
@@ -111,6 +112,12 @@ final class SlotHandover {
                 .filter(name -> name.matches("db\\d+"))
                 .map(name -> Integer.valueOf(name.substring(2)))
                 .toList();
+    }
+
+    private boolean isEmpty(int database) throws IOException {
+        List<@Nullable Object> replies = target.pipeline(List.of(command("SELECT", database), command("RANDOMKEY")));
+        target.succeeded(replies.getFirst());
+        return target.succeeded(replies.getLast()) == null;
     }
 
     private List<DatabaseKey> listTarget(int database, List<Integer> slots) throws IOException {

@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StreamApplier {
     private static final Logger LOG = LoggerFactory.getLogger(StreamApplier.class);
+    private static final int INITIAL_BATCH_BYTES = 16 << 10;
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
     /** Batches shrink if they take longer, so that they stay far below Murmur's request timeout. */
@@ -49,7 +50,7 @@ final class StreamApplier {
     private final KeyFilter filter;
     private final Listener listener;
     private final Set<String> reportedCommands = new HashSet<>();
-    private long batchBytes = MAX_BATCH_BYTES / 16;
+    private long batchBytes = INITIAL_BATCH_BYTES;
     private int singleAttempts;
     private boolean isInDoubt = true;
 
@@ -204,9 +205,8 @@ final class StreamApplier {
             switch (target.commit(commands, checkpoint(stream, end.offset()))) {
                 case Committed committed -> {
                     isInDoubt = false;
-                    if (System.nanoTime() - startNanos < MAX_BATCH_TIME.toNanos()) {
-                        batchBytes = grownBytes;
-                    }
+                    boolean isQuick = System.nanoTime() - startNanos < MAX_BATCH_TIME.toNanos();
+                    batchBytes = Math.max(isQuick ? grownBytes : batchBytes, INITIAL_BATCH_BYTES);
                     singleAttempts = 0;
                     finish(stream, batch, changes, sent, committed);
                     return true;

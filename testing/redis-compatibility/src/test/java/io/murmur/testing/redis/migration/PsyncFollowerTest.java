@@ -354,12 +354,12 @@ class PsyncFollowerTest {
                     .toList());
             follower.drain();
             next.call("CLUSTER", "FLUSHSLOT", "" + slot);
-            while (follower.progress().pendingKeys() == 0) {
+            while (follower.progress().pendingKeys() < 2500) {
                 follower.step();
             }
             next.call("FLUSHALL");
         }
-        while (follower.progress().pendingKeys() > 0) {
+        while (!onMurmur("DBSIZE").replaceAll("\\D", "").equals("1")) {
             follower.step();
         }
         assertEqualAfterDrain(0);
