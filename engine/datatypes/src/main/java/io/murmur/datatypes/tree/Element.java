@@ -103,7 +103,7 @@ final class Element implements Patch.Piece {
 
     /** Returns whether two decoded elements have equal small values, or refer to the same page. */
     boolean hasSameStoredValue(Element other) {
-        return page != null || other.page != null
+        return (page != null || other.page != null)
                 ? Objects.equals(page, other.page)
                 : Arrays.equals(
                         valueArray,
