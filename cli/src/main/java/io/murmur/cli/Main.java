@@ -24,6 +24,8 @@ import io.murmur.cli.shell.ShellCommand;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.stream.Stream;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -118,13 +120,24 @@ public final class Main extends Subcommand {
 
     /** Creates the command line with all subcommands, for use in this or another program. */
     public static CommandLine commandLine() {
-        return new CommandLine(new Main()).setExecutionExceptionHandler((failure, command, parsed) -> {
+        CommandLine commandLine = new CommandLine(new Main());
+        IParameterExceptionHandler standard = commandLine.getParameterExceptionHandler();
+        commandLine.setParameterExceptionHandler(
+                (failure, arguments) -> standard.handleParseException(withoutPasswords(failure), arguments));
+        return commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
             PrintWriter err = command.getErr();
             err.println(
                     command.getCommandName() + ": " + (failure.getMessage() == null ? failure : failure.getMessage()));
             err.flush();
             return 1;
         });
+    }
+
+    /** Hides the login in a URL, because picocli repeats the arguments that it rejects. */
+    private static ParameterException withoutPasswords(ParameterException failure) {
+        String message = String.valueOf(failure.getMessage());
+        String masked = message.replaceAll("://[^/@ ]*:.*@", "://...@");
+        return masked.equals(message) ? failure : new ParameterException(failure.getCommandLine(), masked);
     }
 
     @Override

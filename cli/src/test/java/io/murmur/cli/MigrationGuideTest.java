@@ -48,6 +48,7 @@ class MigrationGuideTest {
     private final class Run {
         private final StringWriter output = new StringWriter();
         private final FutureTask<Integer> exitCode;
+        private final Thread thread;
 
         /** Starts a line of the guide, with the test's addresses and state folder. */
         Run(String line) {
@@ -60,13 +61,18 @@ class MigrationGuideTest {
             exitCode = new FutureTask<>(
                     () -> Main.commandLine().setOut(writer).setErr(writer).execute(arguments.toArray(String[]::new)));
             runs.add(this);
-            Thread.ofPlatform().daemon().start(exitCode);
+            thread = Thread.ofPlatform().daemon().start(exitCode);
         }
 
         Run await(String text) {
             Await.until(text, () -> exitCode.isDone() || output.toString().contains(text));
             assertThat(output.toString()).contains(text);
             return this;
+        }
+
+        void stop() throws InterruptedException {
+            thread.interrupt();
+            thread.join();
         }
 
         String exits(int expected) throws Exception {
@@ -134,14 +140,17 @@ class MigrationGuideTest {
         assertThat(new Run(verify + " --repair").exits(1)).contains("differs: 'extra': the key exists only in Murmur");
 
         redis(setup.next());
-        assertThat(new Run(commands.next()).exits(0)).contains("clients may switch now");
+        String cutOver = commands.next();
+        assertThat(new Run(cutOver + " --reverse").exits(1)).contains("omit --reverse");
+        assertThat(new Run(cutOver).exits(0)).contains("clients may switch now");
         assertThat(forward.exits(0)).contains("migration finished").doesNotContain(RedisDeployment.PASSWORD);
         assertThat(murmur.call("INCR", "visits")).isEqualTo(2L);
         assertThat(new Run(migrate).exits(1)).contains("has been cut over");
 
         redis(setup.next());
         Run reverse = new Run(commands.next()).await("following: ");
-        assertThat(new Run(commands.next()).exits(0)).contains("clients may switch now");
+        assertThat(new Run(cutOver).exits(1)).contains("add --reverse");
+        assertThat(new Run(commands.next()).exits(0)).contains("clients may switch now, if you have stopped");
         reverse.exits(0);
         assertThat(redis("INCR visits")).contains("3");
         assertThat(commands).isExhausted();
@@ -149,16 +158,39 @@ class MigrationGuideTest {
 
     @Test
     @Tag("soak")
-    void scansIfPsyncIsForbidden() throws Exception {
-        commands("redis-cli ").forEach(this::redis);
-        redis("ACL SETUSER migrator -psync");
+    void scansIfPsyncIsForbiddenAndGoesBackWithoutPause() throws Exception {
+        commands("redis-cli ACL").forEach(this::redis);
+        redis("ACL SETUSER migrator -psync -client|pause -client|unpause -client|kill");
+        String migrate = "./murmur migrate " + URL;
+        assertThat(new Run(migrate + " --check --replace").exits(1)).contains("Set notify-keyspace-events");
+        commands("redis-cli CONFIG").forEach(this::redis);
 
-        Run forward = new Run("./murmur migrate " + URL + " --replace").await("following: ");
+        Run forward = new Run(migrate + " --replace").await("following: ");
         redis("INCR visits");
-        new Run("./murmur migrate --cut-over").exits(0);
+        new Run("./murmur migrate --cut-over --no-pause").exits(0);
 
         assertThat(forward.exits(0)).contains("warning PSYNC is not permitted", "Transactions do not arrive atomically");
         assertThat(murmur.call("DBSIZE")).isEqualTo(3L);
+        Run reverse = new Run(migrate + " --reverse").await("following: ");
+        redis("INCR visits");
+        assertThat(reverse.exits(1)).contains("applications have written to Redis");
+    }
+
+    @Test
+    @Tag("slow")
+    void resumingDeletesSkippedKeysButNoKeysOfApplications() throws Exception {
+        commands("redis-cli ").forEach(this::redis);
+        murmur.call("FLUSHALL");
+        String migrate = "./murmur migrate " + URL;
+        new Run(migrate).await("following: ").stop();
+
+        new Run(migrate + " --skip-keys queue").await("following: ").stop();
+        assertThat(murmur.call("EXISTS", "greeting", "queue")).isEqualTo(1L);
+
+        // A cut-over with another state folder has the same effect.
+        murmur.call("DEL", "murmur:migration");
+        assertThat(new Run(migrate).exits(1)).contains("Murmur has keys that may be newer");
+        assertThat(murmur.call("DBSIZE")).isEqualTo(1L);
     }
 
     private String redis(String line) {

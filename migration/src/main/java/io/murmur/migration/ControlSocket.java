@@ -165,7 +165,8 @@ final class ControlSocket implements AutoCloseable {
                 }
                 out.accept(line.substring(OUTPUT.length()));
             }
-            throw new IOException("the migration ended without a result; do not switch clients, and start it again");
+            throw new IOException("the migration ended without a result; do not switch clients. If the writes of Redis"
+                    + " stay blocked, run CLIENT UNPAUSE on each master and replica. Then start the migration again");
         }
     }
 

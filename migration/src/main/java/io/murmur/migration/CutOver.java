@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
  * Ends a migration with a short pause of writes. It verifies all keys while writes continue, and then, in shorter and
  * shorter rounds, the keys that changed meanwhile. Only the last round needs the pause.
  *
- * <p>The first pause is short and ends by itself. It is extended only after the cut-over is recorded, so a crash never
- * leaves the origin paused for long without that record. Not thread-safe.
+ * <p>The first pause is short and ends by itself. The cut-over is recorded as its very last step, so an earlier crash
+ * leaves a migration that can be resumed, and no way back that could overwrite the origin. Not thread-safe.
  */
 final class CutOver {
     private static final int MAX_CHANGED_KEYS_IN_MEMORY = 200_000;
@@ -34,15 +34,18 @@ final class CutOver {
 
     /** Blocks the writes of the origin's clients. */
     interface Pause {
+        /** Does the work that need not be part of the pause. */
+        void prepare() throws IOException;
+
         /** Starts or extends the pause, which ends by itself after this time. */
         void pause(Duration time) throws IOException;
 
         void resume() throws IOException;
     }
 
-    /** Stores in the state folder whether the cut-over has happened. */
+    /** Stores in the state folder that the cut-over has happened. */
     interface Recorder {
-        void record(boolean isCutOver) throws IOException, InterruptedException;
+        void record() throws IOException;
     }
 
     private final FollowerLoop loop;
@@ -81,6 +84,7 @@ final class CutOver {
     Duration withPause(Pause pause, Duration maxPause, Duration keepPaused) throws IOException, InterruptedException {
         try (changed) {
             verifyAll();
+            pause.prepare();
             Duration lastRound = shortenRounds();
             if (lastRound.compareTo(maxPause) > 0) {
                 throw new IOException("verifying the latest changes takes " + lastRound.toMillis()
@@ -109,19 +113,33 @@ final class CutOver {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            recorder.record(true);
-            pause.pause(keepPaused);
-            requireWithin(maxPause, start);
-            loop.finish();
+            // Waiting for the follower's thread may take long, so only that thread extends the pause.
+            loop.finish(follower -> {
+                requireEqual();
+                requireWithin(maxPause, start);
+                pause.pause(keepPaused);
+                requireWithin(maxPause, start);
+                finish(follower);
+            });
             return since(start);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            undo(pause);
+            resume(pause);
             throw e;
         }
     }
 
-    /** Resumes the origin before it removes the record, so that a long pause is always recorded. */
-    private void undo(Pause pause) throws IOException, InterruptedException {
+    /** Runs on the follower's thread. After a failure, a new follower continues. */
+    private void finish(Follower follower) throws IOException, InterruptedException {
+        try {
+            follower.finish();
+            recorder.record();
+        } catch (IOException | RuntimeException e) {
+            loop.reopen();
+            throw e;
+        }
+    }
+
+    private void resume(Pause pause) {
         Thread.interrupted();
         try {
             pause.resume();
@@ -130,7 +148,6 @@ final class CutOver {
             out.accept("cannot resume " + origin.name() + ": " + e.getMessage()
                     + "; if its writes stay blocked, run CLIENT UNPAUSE on each master and replica");
         }
-        recorder.record(false);
     }
 
     private void requireWithin(Duration maxPause, long startNanos) throws IOException {
@@ -148,33 +165,26 @@ final class CutOver {
     void withoutPause(Duration maxWait) throws IOException, InterruptedException {
         try (changed) {
             verifyAll();
+            String advice = "stop the applications that write to " + origin.name();
+            out.accept(advice + " now; waiting for up to " + maxWait.toSeconds() + " s");
             long start = nanoTime.getAsLong();
-            for (boolean isFirst = true; !isQuiet(); isFirst = false) {
-                String problem = "changes keep arriving; stop the applications that write to " + origin.name();
+            while (!verifyIfQuiet()) {
                 if (since(start).compareTo(maxWait) >= 0) {
-                    throw new IOException(problem + ", and try again");
-                }
-                if (isFirst) {
-                    out.accept(problem + " within " + maxWait.toSeconds() + " s");
+                    throw new IOException("changes keep arriving; " + advice + ", and try again");
                 }
                 compareChanged();
             }
-            verifyLastChanges();
-            try {
-                recorder.record(true);
-                loop.finish();
-            } catch (IOException | InterruptedException | RuntimeException e) {
-                Thread.interrupted();
-                recorder.record(false);
-                throw e;
-            }
+            loop.finish(follower -> {
+                requireEqual();
+                finish(follower);
+            });
         } finally {
             loop.stopListening();
         }
     }
 
-    /** Drains, and returns whether no key was written for a while, apart from expiry. */
-    private boolean isQuiet() throws IOException, InterruptedException {
+    /** Verifies the last changes, and returns true, if no key is written shortly before or during that. */
+    private boolean verifyIfQuiet() throws IOException, InterruptedException {
         Set<DatabaseKey> recent = ConcurrentHashMap.newKeySet();
         loop.listen(key -> {
             changed.add(key);
@@ -184,8 +194,17 @@ final class CutOver {
         do {
             loop.run(Follower::drain);
         } while (since(start).compareTo(QUIET_TIME) < 0);
-        loop.listen(changed::add);
-        return origin.metadata().missing(List.copyOf(recent)).size() == recent.size();
+        if (!mayHaveExpired(recent)) {
+            return false;
+        }
+        verifyLastChanges();
+        loop.run(Follower::drain);
+        return mayHaveExpired(recent);
+    }
+
+    private boolean mayHaveExpired(Set<DatabaseKey> changedKeys) throws IOException {
+        List<DatabaseKey> keys = List.copyOf(changedKeys);
+        return origin.metadata().missing(keys).size() == keys.size();
     }
 
     private void verifyAll() throws IOException, InterruptedException {

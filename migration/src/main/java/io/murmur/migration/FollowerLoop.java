@@ -151,15 +151,10 @@ final class FollowerLoop implements FollowerAccess, AutoCloseable {
         listener = key -> {};
     }
 
-    /** Finishes the follower, and ends {@link #follow}. After a failure, a new follower continues instead. */
-    void finish() throws IOException, InterruptedException {
+    /** Runs a task that finishes the follower, and ends {@link #follow} if it succeeds. */
+    void finish(Task task) throws IOException, InterruptedException {
         run(current -> {
-            try {
-                current.finish();
-            } catch (IOException | RuntimeException e) {
-                reopen();
-                throw e;
-            }
+            task.run(current);
             isFinished = true;
         });
     }

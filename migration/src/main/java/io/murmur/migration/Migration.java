@@ -6,17 +6,17 @@ import io.murmur.migration.StateFolder.Start;
 import io.murmur.migration.StateFolder.Subfolder;
 import io.murmur.migration.check.MigrationCheck;
 import io.murmur.migration.check.TargetCluster;
-import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
 import io.murmur.migration.progress.MigrationMetricsServer;
 import io.murmur.migration.progress.MigrationOutput;
 import io.murmur.migration.progress.ProgressReporter;
 import io.murmur.migration.psync.PsyncFollower;
-import io.murmur.migration.redis.RedisConnection;
+import io.murmur.migration.psync.PsyncForbiddenException;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.SourcePause;
@@ -62,6 +62,9 @@ public final class Migration {
     private final MigrationOutput output;
     private boolean scans;
 
+    /** Whether Redis keeps sending the deletions of expired keys after the cut-over, which look like writes. */
+    private volatile boolean sendsExpiries;
+
     public Migration(
             MigrationSettings settings, RedisSource source, MurmurTarget target, TargetCluster cluster, MigrationOutput output) {
         this.settings = settings;
@@ -81,22 +84,15 @@ public final class Migration {
         return ControlSocket.request(stateFolder, repairs ? REPAIR : VERIFY, out);
     }
 
-    /**
-     * Asks the migration that runs in a state folder to cut over. Returns 0 if clients may switch, or else 1.
-     *
-     * @param maxPause how long Redis may be paused before the cut-over is abandoned; on the way back, how long to wait
-     *     for Murmur's writers to stop
-     * @param keepPaused how long Redis stays paused afterwards
-     */
-    public static int cutOver(Path stateFolder, Duration maxPause, Duration keepPaused, Consumer<String> out)
-            throws IOException {
-        return ControlSocket.request(stateFolder, CUT_OVER + " " + maxPause + " " + keepPaused, out);
+    /** Asks the migration that runs in a state folder to cut over. Returns 0 if clients may switch, or else 1. */
+    public static int cutOver(Path stateFolder, CutOverRequest request, Consumer<String> out) throws IOException {
+        return ControlSocket.request(stateFolder, CUT_OVER + " " + request.format(), out);
     }
 
     /** Prints the check, and returns whether it found no blocker. Changes nothing. */
     public boolean check() throws IOException {
         return new MigrationCheck(source, target, cluster, settings.filter(), output::println)
-                .run(settings.stateFolder(), settings.replaces());
+                .run(settings.stateFolder(), settings.replaces(), settings.scans());
     }
 
     /**
@@ -113,50 +109,50 @@ public final class Migration {
     private KeyFilter begin(StateFolder state) throws IOException, InterruptedException {
         String targetName = "cache '" + target.cache(0) + "' of cluster " + cluster.id();
         Start start = state.plan(settings, targetName);
+        Path temp = state.create(Subfolder.TEMP);
+        new OverwriteGuard(
+                        settings,
+                        filter -> new RedisDataset(source, filter),
+                        filter -> new MurmurDataset(target, filter, temp))
+                .check(start, state.filter());
         if (start == Start.FIRST && !settings.isReverse() && !check()) {
             throw new MigrationException("nothing was changed, because the check has found blockers");
         }
-        if (start == Start.FIRST && settings.isReverse() && !settings.replaces()) {
-            requireEmptySource();
-        }
-        if (start != Start.RESUME) {
-            deleteCheckpoint();
+        if (start != Start.FIRST && !settings.isReverse() && state.skipsMore(settings)) {
+            deleteSkipped(state.filter(), temp);
         }
         KeyFilter filter = state.begin(settings, targetName, start);
-        String cache = "cache '" + target.cache(0) + "'";
-        output.println((start == Start.RESUME ? "resuming" : "starting") + " the migration from "
-                + (settings.isReverse() ? cache + " to " + settings.source() : settings.source() + " to " + cache)
+        output.println((start == Start.RESUME ? "resuming" : "starting") + " the migration " + direction()
                 + "; its state is in " + settings.stateFolder());
         return filter;
     }
 
-    private void requireEmptySource() throws IOException, InterruptedException {
-        try (Dataset redis = new RedisDataset(source, settings.filter())) {
-            redis.scan(keys -> {
-                if (!keys.isEmpty()) {
-                    throw new MigrationException("Redis has keys, and " + settings.stateFolder()
-                            + " records no cut-over; pass the migration's --state, or add --replace to delete them");
-                }
-            });
-        }
+    private String direction() {
+        String cache = "cache '" + target.cache(0) + "'";
+        return "from " + (settings.isReverse() ? cache + " to " + settings.source() : settings.source() + " to " + cache);
     }
 
-    /** Keeps a new follower from resuming at the position of an earlier one. */
-    private void deleteCheckpoint() throws IOException {
-        try (RedisConnection connection = target.connect()) {
-            connection.call("DEL", DatabaseKey.CHECKPOINT.name());
+    /** Deletes the copies of the keys that are now skipped, which would otherwise keep their old values. */
+    private void deleteSkipped(KeyFilter previous, Path temp) throws IOException, InterruptedException {
+        output.println("deleting the keys that are now skipped from Murmur");
+        KeyFilter filter = settings.filter();
+        try (Dataset murmur = new MurmurDataset(target, previous, temp)) {
+            murmur.scan(keys -> murmur.write(keys.stream()
+                    .filter(key -> !filter.includes(key))
+                    .distinct()
+                    .map(KeyState::absent)
+                    .toList()));
         }
     }
 
     private Follower openFollower(StateFolder state, KeyFilter filter) throws IOException {
         if (settings.isReverse()) {
-            output.println("Redis is no longer kept paused; no application may write to it until the next cut-over");
-            return new ReverseFollower(target, source, filter, state.create(Subfolder.REVERSE));
+            output.println("no application may write to Redis until the next cut-over; stop this command before you switch to it");
+            return new ReverseFollower(target, source, filter, state.create(Subfolder.REVERSE), settings.replaces());
         }
         if (scans) {
             output.println("warning: " + SCAN_WARNING);
             state.delete(Subfolder.PSYNC);
-            deleteCheckpoint();
             return new ScanFollower(source, target, filter, state.create(Subfolder.SCAN));
         }
         state.delete(Subfolder.SCAN);
@@ -178,7 +174,9 @@ public final class Migration {
                 followOrScan(loop);
             }
             control.awaitRequest(false);
-            loop.checkNoWrites(LAST_CHECK);
+            if (!sendsExpiries) {
+                loop.checkNoWrites(LAST_CHECK);
+            }
         }
         output.println("migration finished");
     }
@@ -186,11 +184,7 @@ public final class Migration {
     private void followOrScan(FollowerLoop loop) throws IOException, InterruptedException {
         try {
             loop.follow();
-        } catch (MigrationException e) {
-            String reason = String.valueOf(e.getMessage());
-            if (scans || !reason.contains("PSYNC") || !reason.contains("--scan")) {
-                throw e;
-            }
+        } catch (PsyncForbiddenException e) {
             output.println("Redis does not permit PSYNC, so the migration continues as with --scan");
             scans = true;
             loop.reopen();
@@ -208,18 +202,25 @@ public final class Migration {
                         "Murmur", new MurmurDataset(target, filter, state.create(Subfolder.TEMP)), RespMetadata.of(target))) {
             MigrationSide origin = settings.isReverse() ? murmur : redis;
             MigrationSide replica = settings.isReverse() ? redis : murmur;
-            if (loop.progress().phase() != Progress.Phase.FOLLOWING) {
-                out.accept("waiting for the full copy");
-            }
             if (!isCutOver) {
+                announceWait(loop, out);
                 return new Verifier(origin, replica, loop, out).verify(request.equals(REPAIR)) ? 0 : 1;
             }
-            CutOver cutOver = new CutOver(loop, origin, replica, isDone -> record(state, isDone), state.create(Subfolder.TEMP), System::nanoTime, out);
-            if (settings.isReverse()) {
-                cutOver.withoutPause(Duration.parse(words.get(1)));
-                out.accept("clients may switch now; Redis has all of Murmur's changes");
+            CutOverRequest wanted = CutOverRequest.parse(words.subList(1, words.size()));
+            if (wanted.isReverse() != settings.isReverse()) {
+                throw new IOException("the running migration copies " + direction() + "; to cut it over, "
+                        + (settings.isReverse() ? "add" : "omit") + " --reverse");
+            }
+            out.accept("cutting over " + direction());
+            announceWait(loop, out);
+            CutOver cutOver = new CutOver(
+                    loop, origin, replica, () -> record(state, wanted), state.create(Subfolder.TEMP), System::nanoTime, out);
+            if (wanted.pauses()) {
+                pauseSource(cutOver, wanted.maxPause(), wanted.keepPaused(), out);
             } else {
-                pauseSource(cutOver, Duration.parse(words.get(1)), Duration.parse(words.get(2)), out);
+                cutOver.withoutPause(wanted.maxPause());
+                out.accept("clients may switch now, if you have stopped all applications that write to " + origin.name()
+                        + ". It is not paused, and later writes to it will not reach " + replica.name());
             }
             return 0;
         } catch (IOException | RuntimeException e) {
@@ -230,15 +231,20 @@ public final class Migration {
         return 1;
     }
 
-    private void record(StateFolder state, boolean isCutOver) throws IOException, InterruptedException {
+    private static void announceWait(FollowerLoop loop, Consumer<String> out) {
+        if (loop.progress().phase() != Progress.Phase.FOLLOWING) {
+            out.accept("waiting for the full copy");
+        }
+    }
+
+    private void record(StateFolder state, CutOverRequest request) throws IOException {
         if (settings.isReverse()) {
-            state.record(isCutOver ? Stage.RETURNED : Stage.REVERSE);
+            state.record(Stage.RETURNED);
             return;
         }
-        if (isCutOver) {
-            ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE));
-        }
-        state.record(isCutOver ? Stage.CUT_OVER : Stage.FORWARD);
+        sendsExpiries = !request.pauses();
+        ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE), request.pauses());
+        state.record(Stage.CUT_OVER);
     }
 
     private void pauseSource(CutOver cutOver, Duration maxPause, Duration keepPaused, Consumer<String> out)
@@ -259,6 +265,11 @@ public final class Migration {
         MasterPause(RedisSource source) {
             this.source = source;
             this.pause = new SourcePause(source);
+        }
+
+        @Override
+        public void prepare() throws IOException {
+            pause.prepare();
         }
 
         @Override

@@ -4,6 +4,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.StateFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -12,7 +13,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
@@ -121,6 +121,9 @@ final class StateFolder implements AutoCloseable {
                     ? Start.RESUME
                     : Start.COPY_AGAIN;
         }
+        if (!isSamePair && settings.isReverse()) {
+            throw new MigrationException(describe(false) + ", or check the URL, --http and --cache");
+        }
         // A supervisor may repeat a finished command with its --replace, which must not delete the newer data.
         boolean isRepeated = isSamePair && settings.replaces() && isRecorded(replaceProperty(settings));
         if (settings.replaces() && !isRepeated) {
@@ -175,7 +178,18 @@ final class StateFolder implements AutoCloseable {
             state.setProperty(replaceProperty(settings), "true");
         }
         record(settings.isReverse() ? Stage.REVERSE : Stage.FORWARD);
-        return MigrationSettings.filter(keys, databases);
+        return filter();
+    }
+
+    /** Returns the filter of the last command. */
+    synchronized KeyFilter filter() {
+        return MigrationSettings.filter(skippedKeys(), skippedDatabases());
+    }
+
+    /** Returns whether a command skips keys that the last one did not. */
+    synchronized boolean skipsMore(MigrationSettings settings) {
+        return !skippedKeys().containsAll(settings.skippedKeys())
+                || !skippedDatabases().containsAll(settings.skippedDatabases());
     }
 
     private Set<String> skippedKeys() {
@@ -197,16 +211,7 @@ final class StateFolder implements AutoCloseable {
         state.setProperty("stage", stage.name());
         StringWriter text = new StringWriter();
         state.store(text, "The state of 'murmur migrate'");
-        Path next = folder.resolve(FILE + ".new");
-        sync(Files.writeString(next, text.toString()));
-        Files.move(next, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        sync(folder);
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path)) {
-            channel.force(true);
-        }
+        StateFiles.replaceDurably(folder.resolve(FILE), text.toString());
     }
 
     /** Returns a subfolder, which is created if necessary. */

@@ -85,7 +85,7 @@ class CutOverTest {
                 loop,
                 origin.named("Redis"),
                 replica.named("Murmur"),
-                isCutOver -> happens("record " + isCutOver),
+                () -> happens("record"),
                 folder,
                 nanos::get,
                 lines::add);
@@ -93,6 +93,11 @@ class CutOverTest {
 
     private Duration cutOverWithPause() throws IOException, InterruptedException {
         CutOver.Pause pause = new CutOver.Pause() {
+            @Override
+            public void prepare() throws IOException {
+                hooks.getOrDefault("prepare", ignored -> {}).before("prepare");
+            }
+
             @Override
             public void pause(Duration time) throws IOException {
                 happens("pause " + time);
@@ -115,39 +120,40 @@ class CutOverTest {
     }
 
     @Test
-    void recordsTheCutOverBeforeTheLongPause() throws Exception {
+    void recordsTheCutOverAsTheLastStep() throws Exception {
+        hooks.put("prepare", event -> nanos.addAndGet(MAX_PAUSE.toNanos()));
         hooks.put(SHORT_PAUSE, event -> follower.write(string("last", "1")));
         hooks.put("last drain", event -> nanos.addAndGet(Duration.ofMillis(70).toNanos()));
 
         assertThat(cutOverWithPause()).isEqualTo(Duration.ofMillis(70));
 
-        assertThat(events).containsExactly(SHORT_PAUSE, "last drain", "record true", LONG_PAUSE, "finish");
+        assertThat(events).containsExactly(SHORT_PAUSE, "last drain", LONG_PAUSE, "finish", "record");
         assertThat(replica.reads()).containsExactly(key("key"), key("last"));
         assertThat(following.get()).isTrue();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SHORT_PAUSE, "last drain", "record true", LONG_PAUSE, "finish"})
-    void failureResumesTheOriginBeforeItRemovesTheRecord(String step) throws Exception {
+    @ValueSource(strings = {SHORT_PAUSE, "last drain", LONG_PAUSE, "finish", "record"})
+    void failureResumesTheOrigin(String step) throws Exception {
         hooks.put(step, event -> {
             throw new IOException("planted");
         });
 
         assertThatThrownBy(this::cutOverWithPause).hasMessage("planted");
 
-        assertThat(events).endsWith(step, "resume", "record false");
-        assertThat(opened).hasValue(step.equals("finish") ? 2 : 1);
+        assertThat(events).endsWith(step, "resume");
+        assertThat(opened).hasValue(step.equals("finish") || step.equals("record") ? 2 : 1);
         assertFollowingContinues();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SHORT_PAUSE, "last drain", "record true", LONG_PAUSE})
+    @ValueSource(strings = {SHORT_PAUSE, "last drain", LONG_PAUSE})
     void failsIfTheShortPauseHasEnded(String step) throws Exception {
         hooks.put(step, event -> nanos.addAndGet(MAX_PAUSE.toNanos()));
 
         assertThatThrownBy(this::cutOverWithPause).hasMessageContaining("the pause exceeded 5000 ms");
 
-        assertThat(events).endsWith("resume", "record false").doesNotContain("finish");
+        assertThat(events).endsWith("resume").doesNotContain("finish");
         assertFollowingContinues();
     }
 
@@ -167,7 +173,7 @@ class CutOverTest {
         hooks.put(SHORT_PAUSE, event -> Thread.currentThread().interrupt());
 
         assertThatThrownBy(this::cutOverWithPause).isInstanceOf(InterruptedException.class);
-        assertThat(events).endsWith("resume", "record false").doesNotContain("record true");
+        assertThat(events).endsWith("resume").doesNotContain("record");
     }
 
     @Test
@@ -187,7 +193,7 @@ class CutOverTest {
         assertThatThrownBy(this::cutOverWithPause).hasMessageContaining("differ");
 
         assertThat(lines).contains("differs: 'key': the value differs at byte 0");
-        assertThat(events).containsExactly(SHORT_PAUSE, "last drain", "resume", "record false");
+        assertThat(events).containsExactly(SHORT_PAUSE, "last drain", "resume");
     }
 
     @Test
@@ -224,7 +230,7 @@ class CutOverTest {
         hooks.put("last drain", event -> follower.startFullCopy());
 
         assertThatThrownBy(this::cutOverWithPause).hasMessageContaining("a new full copy");
-        assertThat(events).doesNotContain("record true");
+        assertThat(events).doesNotContain("record");
     }
 
     @Test
@@ -245,7 +251,20 @@ class CutOverTest {
         hooks.put("drain", event -> writeEachSecond(string("key", "2")));
 
         assertThatThrownBy(() -> cutOver().withoutPause(MAX_PAUSE)).hasMessageContaining("changes keep arriving");
-        assertThat(lines).containsOnlyOnce("changes keep arriving; stop the applications that write to Redis within 5 s");
+        assertThat(lines).containsOnlyOnce("stop the applications that write to Redis now; waiting for up to 5 s");
+
+        assertThat(events).isEmpty();
+        assertFollowingContinues();
+    }
+
+    @Test
+    void wayBackFailsIfAWriteArrivesDuringTheLastVerification() throws Exception {
+        AtomicInteger drains = new AtomicInteger();
+        // The first drain precedes the verification of all keys, and the second one finds the origin quiet.
+        hooks.put("drain", event ->
+                writeEachSecond(drains.incrementAndGet() == 3 ? string("late", "1") : KeyState.absent(key("expired"))));
+
+        assertThatThrownBy(() -> cutOver().withoutPause(Duration.ZERO)).hasMessageContaining("changes keep arriving");
 
         assertThat(events).isEmpty();
         assertFollowingContinues();
@@ -257,7 +276,7 @@ class CutOverTest {
 
         cutOver().withoutPause(Duration.ZERO);
 
-        assertThat(events).containsExactly("record true", "finish");
+        assertThat(events).containsExactly("finish", "record");
     }
 
     @Test

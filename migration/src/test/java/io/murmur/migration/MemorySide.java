@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
+import io.murmur.migration.data.Follower;
+import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.KeyState;
 import io.murmur.migration.verify.Metadata;
 import io.murmur.migration.verify.MigrationSide;
@@ -23,6 +25,7 @@ final class MemorySide implements Dataset, Metadata {
     private final Map<String, String> libraries = new ConcurrentHashMap<>();
     private final List<DatabaseKey> reads = new CopyOnWriteArrayList<>();
     private volatile Runnable afterScan = () -> {};
+    private volatile KeyFilter filter = KeyFilter.ALL;
     private volatile long clockOffsetMillis;
 
     static DatabaseKey key(String name) {
@@ -40,6 +43,12 @@ final class MemorySide implements Dataset, Metadata {
 
     MigrationSide named(String name) {
         return new MigrationSide(name, this, this);
+    }
+
+    /** Applies a filter to later scans. */
+    Dataset filtered(KeyFilter newFilter) {
+        filter = newFilter;
+        return this;
     }
 
     void put(KeyState state) {
@@ -65,7 +74,10 @@ final class MemorySide implements Dataset, Metadata {
 
     @Override
     public void scan(KeyHandler handler) throws IOException, InterruptedException {
-        handler.accept(List.copyOf(states.keySet()));
+        List<DatabaseKey> keys = states.keySet().stream().filter(filter::includes).toList();
+        if (!keys.isEmpty()) {
+            handler.accept(keys);
+        }
         afterScan.run();
     }
 
@@ -73,6 +85,12 @@ final class MemorySide implements Dataset, Metadata {
     public List<KeyState> read(List<DatabaseKey> keys) {
         reads.addAll(keys);
         return keys.stream().map(this::get).toList();
+    }
+
+    @Override
+    public void readInBatches(List<DatabaseKey> keys, Follower.Inspector handler)
+            throws IOException, InterruptedException {
+        handler.accept(read(keys));
     }
 
     @Override

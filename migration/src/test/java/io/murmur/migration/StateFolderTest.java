@@ -7,12 +7,14 @@ import com.google.common.base.Splitter;
 import io.murmur.migration.StateFolder.Stage;
 import io.murmur.migration.StateFolder.Start;
 import io.murmur.migration.StateFolder.Subfolder;
+import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +60,7 @@ class StateFolderTest {
                     forward         | RETURNED | reverse              | delete the keys in Redis, add --replace
                     reverse replace | RETURNED | reverse replace      | delete the keys in Redis, delete /
                     forward         | RETURNED | forward replace      | FIRST
+                    forward         | CUT_OVER | other-source reverse replace | or check the URL, --http and --cache
                     """)
     void decidesHowTheNextCommandStarts(String first, Stage stage, String next, String expected) throws Exception {
         try (StateFolder state = new StateFolder(folder)) {
@@ -80,8 +83,10 @@ class StateFolderTest {
             state.begin(settings("forward a=ä* db3"), "cache", Start.FIRST);
         }
         try (StateFolder state = new StateFolder(folder)) {
-            assertThat(state.begin(settings("reverse b*"), "cache", Start.RESUME))
-                    .hasToString("keys [a=ä*, b*] and databases [3]");
+            KeyFilter filter = state.begin(settings("reverse b*"), "cache", Start.RESUME);
+            assertThat(Stream.of("a=ä1", "b1", "c1").filter(name -> filter.includes(MemorySide.key(name))))
+                    .containsExactly("c1");
+            assertThat(filter.includes(3)).isFalse();
         }
     }
 

@@ -3,6 +3,7 @@ package io.murmur.cli.admin;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.client.MurmurClient;
+import io.murmur.migration.CutOverRequest;
 import io.murmur.migration.Migration;
 import io.murmur.migration.MigrationSettings;
 import io.murmur.migration.SourceUrl;
@@ -61,7 +62,13 @@ public final class MigrateCommand extends Subcommand {
     @Option(names = "--cut-over", description = "verify, pause the writes of Redis, and say when clients may switch")
     private boolean cutsOver;
 
-    @Option(names = "--reverse", description = "after the cut-over, keep Redis up to date from Murmur")
+    @Option(names = "--no-pause", description = "with --cut-over, do not pause Redis, because you stop its writers")
+    private boolean omitsPause;
+
+    @Option(
+            names = "--reverse",
+            description = "after the cut-over, keep Redis up to date from Murmur; with --cut-over, go back to Redis, for"
+                    + " which you stop Murmur's writers")
     private boolean isReverse;
 
     @Option(
@@ -94,8 +101,8 @@ public final class MigrateCommand extends Subcommand {
             names = "--max-pause",
             paramLabel = "SECONDS",
             defaultValue = "5",
-            description = "abandon the cut-over if it pauses Redis this long; on the way back, how long it waits for"
-                    + " writers to stop (default: ${DEFAULT-VALUE})")
+            description = "abandon the cut-over if it pauses Redis this long; with --no-pause or --reverse, how long"
+                    + " it waits for writers to stop (default: ${DEFAULT-VALUE})")
     private double maxPauseSeconds = 5;
 
     @Option(
@@ -130,7 +137,9 @@ public final class MigrateCommand extends Subcommand {
         }
         if (cutsOver) {
             Duration maxPause = Duration.ofMillis(Math.round(maxPauseSeconds * 1000));
-            return Migration.cutOver(state, maxPause, Duration.ofHours(keepPausedHours), output::println);
+            CutOverRequest request =
+                    new CutOverRequest(isReverse, !isReverse && !omitsPause, maxPause, Duration.ofHours(keepPausedHours));
+            return Migration.cutOver(state, request, output::println);
         }
         SourceUrl address = parseUrl();
         node.cache(cache);
@@ -149,8 +158,10 @@ public final class MigrateCommand extends Subcommand {
         skippedKeys.filter(command());
         require(verifies || !repairs, "--repair needs --verify");
         require(
-                Stream.of(checks, verifies, cutsOver).filter(isSet -> isSet).count() <= 1 && !(checks && isReverse),
-                "choose one of --check, --verify, --cut-over and --reverse");
+                Stream.of(checks, verifies, cutsOver).filter(isSet -> isSet).count() <= 1,
+                "choose one of --check, --verify and --cut-over");
+        require(!checks || !isReverse, "--check does not work with --reverse");
+        require(cutsOver || !omitsPause, "--no-pause needs --cut-over");
         require(
                 maxPauseSeconds >= 0.001 && maxPauseSeconds <= MAX_PAUSE_SECONDS,
                 "--max-pause must be 0.001 to " + MAX_PAUSE_SECONDS + " seconds");
@@ -160,8 +171,11 @@ public final class MigrateCommand extends Subcommand {
         require(metricsPort == null || (metricsPort >= 0 && metricsPort <= 65_535), "--metrics-port must be 0 to 65535");
         require(skippedDatabases.stream().allMatch(number -> number >= 0), "--skip-database must not be negative");
         require(
-                !(verifies || cutsOver) || (url == null && skippedKeys.patterns().isEmpty() && skippedDatabases.isEmpty()),
-                "--verify and --cut-over use the URL and the skipped keys of the running migration; pass only its --state");
+                !(verifies || cutsOver)
+                        || (url == null
+                                && Stream.of("--skip-keys", "--skip-database", "--cache", "--http")
+                                        .noneMatch(command().getParseResult()::hasMatchedOption)),
+                "--verify and --cut-over use the servers and the keys of the running migration; pass only its --state");
     }
 
     private void require(boolean condition, String message) {

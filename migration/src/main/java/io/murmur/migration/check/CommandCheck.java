@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -33,7 +34,7 @@ final class CommandCheck {
                 if (field.startsWith(STATISTICS_PREFIX)) {
                     calls.merge(
                             field.substring(STATISTICS_PREFIX.length()).toLowerCase(Locale.ROOT),
-                            SourceServer.attribute(value, "calls"),
+                            RedisConnection.attribute(value, "calls"),
                             Long::sum);
                 }
             });
@@ -58,12 +59,13 @@ final class CommandCheck {
                 + "); change the applications that use it"));
     }
 
-    /** Checks the commands of the migration, without running them. */
-    static void checkPermissions(RedisConnection redis, String user, CheckReport report) throws IOException {
+    /** Checks the commands of the migration, without running them. Returns false if PSYNC is forbidden. */
+    static boolean checkPermissions(RedisConnection redis, String user, CheckReport report) throws IOException {
         Map<String, @Nullable Boolean> permitted = new LinkedHashMap<>();
         permitted.put("PSYNC", isPermitted(redis, user, "PSYNC", "?", "-1"));
         permitted.put("DUMP", isPermitted(redis, user, "DUMP", "key"));
         permitted.put("CLIENT PAUSE", isPermitted(redis, user, "CLIENT", "PAUSE", "1", "WRITE"));
+        permitted.put("CLIENT UNPAUSE", isPermitted(redis, user, "CLIENT", "UNPAUSE"));
         permitted.forEach((command, isPermitted) -> {
             if (isPermitted == null) {
                 report.warning("cannot tell whether " + command + " is permitted, because ACL DRYRUN is not");
@@ -74,9 +76,10 @@ final class CommandCheck {
             } else if (command.equals("DUMP")) {
                 report.blocker("DUMP is not permitted, so keys cannot be verified; grant user " + user + " +dump and ~*");
             } else {
-                report.warning("CLIENT PAUSE is not permitted, so --cut-over will fail; grant it, or stop the writers and use --verify");
+                report.warning(command + " is not permitted; grant it, or stop the writers and use --cut-over --no-pause");
             }
         });
+        return !Objects.equals(permitted.get("PSYNC"), false);
     }
 
     /** Returns whether a user may run a command, or null if the server does not tell. */

@@ -2,10 +2,13 @@ package io.murmur.migration.check;
 
 import io.murmur.client.CacheDescription;
 import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.progress.ByteSizes;
 import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
+import io.murmur.migration.redis.SourcePause;
+import io.murmur.migration.scan.ScanFollower;
 import io.murmur.migration.target.MurmurTarget;
 import io.murmur.model.Database;
 import java.io.IOException;
@@ -48,8 +51,9 @@ public final class MigrationCheck {
      * Runs the check, and returns whether it found no blocker.
      *
      * @param replaces whether the operator has agreed to delete the target's keys
+     * @param scans whether the operator has chosen scanning
      */
-    public boolean run(Path stateFolder, boolean replaces) throws IOException {
+    public boolean run(Path stateFolder, boolean replaces, boolean scans) throws IOException {
         List<RedisConnection> connections = new ArrayList<>();
         try (RedisConnection murmur = target.connect()) {
             List<SourceServer> servers = new ArrayList<>();
@@ -58,7 +62,7 @@ public final class MigrationCheck {
                 connections.add(connection);
                 servers.add(new SourceServer(connection, RedisConnection.fields(connection.call("INFO", "everything"))));
             }
-            checkSource(servers, murmur);
+            checkSource(servers, murmur, scans);
             Map<String, CacheDescription> caches = new HashMap<>();
             target.client().listCaches().forEach(cache -> caches.put(cache.name(), cache));
             KeySurvey survey = survey(servers, caches.keySet());
@@ -75,25 +79,48 @@ public final class MigrationCheck {
         return report.conclude();
     }
 
-    private void checkSource(List<SourceServer> servers, RedisConnection murmur) throws IOException {
+    private void checkSource(List<SourceServer> servers, RedisConnection murmur, boolean scans) throws IOException {
         if (source.isCluster()) {
             report.ok("the source is a Cluster of " + servers.size() + " masters");
         }
-        long murmurOffset = clockOffsetMillis(murmur);
+        long murmurOffset = murmur.clockOffsetMillis();
         for (SourceServer server : servers) {
             checkVersion(server);
             checkBacklog(server);
-            long difference = Math.abs(clockOffsetMillis(server.connection()) - murmurOffset);
+            long difference = Math.abs(server.connection().clockOffsetMillis() - murmurOffset);
             if (difference > MAX_CLOCK_DIFFERENCE_MILLIS) {
                 report.warning("the clocks of " + server.connection().address() + " and Murmur differ by " + difference
                         + " ms, so keys will expire early or late; synchronize them");
             }
         }
         RedisConnection first = servers.getFirst().connection();
-        CommandCheck.checkPermissions(first, Objects.requireNonNullElse(source.login().user(), "default"), report);
+        String user = Objects.requireNonNullElse(source.login().user(), "default");
+        boolean mayReplicate = CommandCheck.checkPermissions(first, user, report);
+        if (scans || !mayReplicate) {
+            checkNotifications(servers);
+        }
+        checkReplicas();
         checkList(first, "MODULE", "name", names -> report.warning("Murmur has no modules, so it lacks the types and commands of " + names));
         checkList(first, "FUNCTION", "library_name", names -> report.ok("function libraries: " + names));
         CommandCheck.checkUsage(servers, murmur, report);
+    }
+
+    private void checkNotifications(List<SourceServer> servers) throws IOException {
+        for (SourceServer server : servers) {
+            try {
+                ScanFollower.checkSettings(server.connection());
+            } catch (MigrationException e) {
+                report.blocker(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private void checkReplicas() throws IOException {
+        try {
+            new SourcePause(source).prepare();
+        } catch (MigrationException e) {
+            report.warning("--cut-over cannot pause the replicas: " + e.getMessage());
+        }
     }
 
     private void checkVersion(SourceServer server) {
@@ -127,11 +154,6 @@ public final class MigrationCheck {
         } else {
             report.ok(finding);
         }
-    }
-
-    private static long clockOffsetMillis(RedisConnection connection) throws IOException {
-        String micros = RedisConnection.fields(connection.call("INFO", "server")).get("server_time_usec");
-        return micros == null ? 0 : Long.parseLong(micros) / 1000 - System.currentTimeMillis();
     }
 
     /** Passes the names in the reply to {@code MODULE LIST} or {@code FUNCTION LIST} on, if there are any. */

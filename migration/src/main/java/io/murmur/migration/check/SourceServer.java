@@ -3,8 +3,6 @@ package io.murmur.migration.check;
 import io.murmur.migration.redis.RedisConnection;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A master of the source during the check.
@@ -22,15 +20,9 @@ record SourceServer(RedisConnection connection, Map<String, String> info) {
         Map<Integer, Long> counts = new TreeMap<>();
         info.forEach((field, value) -> {
             if (field.matches("db[0-9]+")) {
-                counts.put(Integer.valueOf(field.substring(2)), attribute(value, "keys"));
+                counts.put(Integer.valueOf(field.substring(2)), RedisConnection.attribute(value, "keys"));
             }
         });
         return counts;
-    }
-
-    /** Returns a number from a value such as {@code keys=5,expires=1}, or 0 if it is missing. */
-    static long attribute(String value, String name) {
-        Matcher attribute = Pattern.compile("(?:^|,)" + name + "=([0-9]+)").matcher(value);
-        return attribute.find() ? Long.parseLong(attribute.group(1)) : 0;
     }
 }

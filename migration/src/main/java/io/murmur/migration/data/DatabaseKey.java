@@ -13,7 +13,10 @@ import java.util.Arrays;
 public record DatabaseKey(int database, byte[] name) {
     private static final int SHOWN_BYTES = 200;
 
-    /** The key in which the target records how much of the source's replication stream it has applied. */
+    /**
+     * The key that Murmur has from the start of a migration until its cut-over. With {@code PSYNC}, it records how much
+     * of the source's replication stream has been applied.
+     */
     public static final DatabaseKey CHECKPOINT = new DatabaseKey(0, "murmur:migration".getBytes(UTF_8));
 
     /** Returns the key's hash slot, from 0 to 16,383. */

@@ -15,13 +15,16 @@ public interface Dataset extends AutoCloseable {
     }
 
     /**
-     * Lists the keys of all databases, up to about 1,000 at a time. Each key that exists throughout the scan is listed
+     * Lists the keys of all databases, 1 to about 1,000 at a time. Each key that exists throughout the scan is listed
      * at least once. The handler may use this dataset.
      */
     void scan(KeyHandler handler) throws IOException, InterruptedException;
 
     /** Returns the current states of keys, in the same order. Each key is read atomically. */
     List<KeyState> read(List<DatabaseKey> keys) throws IOException, InterruptedException;
+
+    /** Like {@link #read}, but passes the states on in batches that fit in memory. */
+    void readInBatches(List<DatabaseKey> keys, Follower.Inspector handler) throws IOException, InterruptedException;
 
     /** Replaces or deletes distinct keys, each atomically, and waits for the acknowledgements. */
     void write(List<KeyState> states) throws IOException, InterruptedException;

@@ -38,7 +38,7 @@ public interface Follower extends AutoCloseable {
 
     /**
      * Ends the migration after the last {@link #drain}, and removes its records from the replica. Later calls of
-     * {@link #step} change nothing, and throw {@link MigrationException} if the origin still accepts writes.
+     * {@link #step} change nothing, and throw {@link MigrationException} if the origin still changes.
      */
     void finish() throws IOException, InterruptedException;
 

@@ -1,7 +1,5 @@
 package io.murmur.migration.data;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.collect.Sets;
 import io.murmur.model.Glob;
 import java.util.List;
@@ -42,16 +40,5 @@ public final class KeyFilter {
         return includes(key.database())
                 && !key.equals(DatabaseKey.CHECKPOINT)
                 && skippedPatterns.stream().noneMatch(pattern -> pattern.matches(key.name()));
-    }
-
-    /** Returns a text that is the same for filters with the same patterns and databases. */
-    @Override
-    public String toString() {
-        return "keys "
-                + skippedPatterns.stream()
-                        .map(glob -> new String(glob.pattern(), UTF_8))
-                        .sorted()
-                        .toList()
-                + " and databases " + skippedDatabases.stream().sorted().toList();
     }
 }

@@ -6,7 +6,7 @@ import java.io.IOException;
  * Stops a migration, because retrying cannot help. The message says what the operator can do. Any other
  * {@link IOException} in a migration is treated as temporary.
  */
-public final class MigrationException extends IOException {
+public class MigrationException extends IOException {
     private static final long serialVersionUID = 1;
 
     public MigrationException(String message) {

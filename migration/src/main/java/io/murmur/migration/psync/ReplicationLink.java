@@ -87,7 +87,7 @@ final class ReplicationLink implements AutoCloseable {
             return reply;
         }
         if (FORBIDDEN.matcher(reply).find()) {
-            throw new MigrationException(master + " does not allow replication: " + reply.substring(1)
+            throw new PsyncForbiddenException(master + " does not allow replication: " + reply.substring(1)
                     + ". Permit PSYNC and REPLCONF, or add --scan");
         }
         throw new IOException(master + " refused to replicate: " + reply.substring(1));

@@ -2,13 +2,13 @@ package io.murmur.migration.psync;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.StateFiles;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.RedisSource.Shard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -201,8 +201,7 @@ final class ShardReceiver implements AutoCloseable {
         if (current == null) {
             from.download(snapshotFile(), bytes -> snapshotBytes = bytes);
         }
-        Path next = Files.writeString(folder.resolve("replication-id.new"), start.replicationId());
-        Files.move(next, idFile(), StandardCopyOption.ATOMIC_MOVE);
+        StateFiles.replace(idFile(), start.replicationId());
         replicationId = start.replicationId();
         if (current == null) {
             current = new StreamLog(folder, start.offset(), SEGMENT_BYTES);

@@ -3,6 +3,7 @@ package io.murmur.migration.psync;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.data.StateFiles;
 import io.murmur.migration.psync.TransactionReader.Position;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.RedisSource.Shard;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
@@ -157,10 +157,10 @@ final class SyncState implements AutoCloseable {
     /** Saves the state atomically, and deletes the snapshots and commands that it no longer needs. */
     void save() throws IOException {
         List<ShardStream> started = startedStreams();
-        Path next = folder.resolve("state.new");
-        CRC32C checksum = new CRC32C();
-        try (DataOutputStream out = new DataOutputStream(
-                new BufferedOutputStream(new CheckedOutputStream(Files.newOutputStream(next), checksum), 1 << 16))) {
+        StateFiles.replace(file(), file -> {
+            CRC32C checksum = new CRC32C();
+            DataOutputStream out =
+                    new DataOutputStream(new BufferedOutputStream(new CheckedOutputStream(file, checksum), 1 << 16));
             out.writeInt(FORMAT);
             out.writeUTF(id);
             out.writeInt(started.size());
@@ -170,8 +170,8 @@ final class SyncState implements AutoCloseable {
             staleKeys.writeTo(out);
             out.flush();
             out.writeLong(checksum.getValue());
-        }
-        Files.move(next, file(), StandardCopyOption.ATOMIC_MOVE);
+            out.flush();
+        });
         for (ShardStream stream : started) {
             Files.deleteIfExists(stream.receiver().snapshotFile());
             stream.deleteApplied();

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class TargetSession implements AutoCloseable {
     private static final byte[] CHECKPOINT = DatabaseKey.CHECKPOINT.name();
 
-    /** Murmur's default {@code max-clock-drift}. */
-    private static final long CLOCK_DRIFT_MILLIS = 500;
-
     private final MurmurTarget target;
     private @Nullable RedisConnection connection;
     private @Nullable String checkpoint;
@@ -181,7 +178,7 @@ final class TargetSession implements AutoCloseable {
 
     private static long latestMillis(@Nullable Object reply) throws IOException {
         List<?> time = list(reply);
-        return Long.parseLong(text(time.get(0))) * 1000 + Long.parseLong(text(time.get(1))) / 1000 + CLOCK_DRIFT_MILLIS;
+        return Long.parseLong(text(time.get(0))) * 1000 + Long.parseLong(text(time.get(1))) / 1000 + MurmurTarget.CLOCK_DRIFT_MILLIS;
     }
 
     @Override

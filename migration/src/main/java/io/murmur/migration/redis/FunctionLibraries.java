@@ -4,10 +4,10 @@ import static io.murmur.migration.redis.RedisConnection.list;
 import static io.murmur.migration.redis.RedisConnection.text;
 
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.StateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 public final class FunctionLibraries {
     private FunctionLibraries() {}
 
-    /** Returns the source code of each library of a server, by name. */
+    /** Returns the source code of each library of a server, by name. A server without FUNCTION has none. */
     public static Map<String, byte[]> read(RedisConnection server) throws IOException {
         Map<String, byte[]> libraries = new TreeMap<>();
         try {
@@ -35,7 +35,9 @@ public final class FunctionLibraries {
                         text(fields.get("library_name")), (byte[]) Objects.requireNonNull(fields.get("library_code")));
             }
         } catch (ErrorReplyException e) {
-            throw e.explain(server.address());
+            if (!e.isUnknownCommand()) {
+                throw e.explain(server.address());
+            }
         }
         return libraries;
     }
@@ -83,6 +85,6 @@ public final class FunctionLibraries {
     }
 
     private static void save(Set<String> names, Path file) throws IOException {
-        Files.move(Files.write(Path.of(file + ".new"), names), file, StandardCopyOption.ATOMIC_MOVE);
+        StateFiles.replace(file, String.join("\n", names));
     }
 }

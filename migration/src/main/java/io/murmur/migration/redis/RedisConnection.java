@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
@@ -109,6 +111,12 @@ public final class RedisConnection implements AutoCloseable {
         }
     }
 
+    /** Asks how far the server's clock is ahead of this machine's, in milliseconds. Returns 0 if it does not say. */
+    public long clockOffsetMillis() throws IOException {
+        String micros = fields(call("INFO", "server")).get("server_time_usec");
+        return micros == null ? 0 : Long.parseLong(micros) / 1000 - System.currentTimeMillis();
+    }
+
     /** Waits for a reply that no command has requested, such as a message of a subscription. */
     public @Nullable Object receive() throws IOException {
         return exchange(List.of(), 1).getFirst();
@@ -167,6 +175,12 @@ public final class RedisConnection implements AutoCloseable {
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> fields.put(parts[0], parts[1]));
         return fields;
+    }
+
+    /** Returns a number from a field of {@code INFO} such as {@code keys=5,expires=1}, or 0 if it is missing. */
+    public static long attribute(String value, String name) {
+        Matcher attribute = Pattern.compile("(?:^|,)" + name + "=([0-9]+)").matcher(value);
+        return attribute.find() ? Long.parseLong(attribute.group(1)) : 0;
     }
 
     /** Returns an array reply of alternating names and texts as a map, or throws an error reply. */

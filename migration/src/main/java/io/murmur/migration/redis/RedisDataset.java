@@ -10,15 +10,16 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
+import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.redis.RedisSource.Shard;
 import io.murmur.model.Database;
 import io.murmur.model.Slots;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.DumpPayload;
-import io.murmur.redis.rdb.LibraryPayload;
 import io.murmur.redis.rdb.RdbDialect;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;
@@ -30,11 +31,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -50,9 +49,6 @@ public final class RedisDataset implements Dataset {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final int MAX_BATCH_KEYS = 1_000;
-
-    /** The memory that the values of a batch may use in the server, unless it has only one key. */
-    private static final long MAX_BATCH_BYTES = 8 << 20;
 
     /** Limits the time for which a transaction delays the server's other clients. */
     private static final int MAX_TRANSACTION_KEYS = 100;
@@ -101,7 +97,6 @@ public final class RedisDataset implements Dataset {
 
     // ---- scanning
 
-    /** Lists fewer keys at a time if their values are large, as {@link #inBatches} does. */
     @Override
     public void scan(KeyHandler handler) throws IOException, InterruptedException {
         List<Shard> shards = source.shards();
@@ -133,7 +128,7 @@ public final class RedisDataset implements Dataset {
                 do {
                     List<?> reply = list(connection.call("SCAN", cursor, "COUNT", MAX_BATCH_KEYS));
                     cursor = text(reply.get(0));
-                    inBatches(included(database, list(reply.get(1))), handler);
+                    passIncluded(database, list(reply.get(1)), handler);
                 } while (!cursor.equals("0"));
             } catch (ErrorReplyException e) {
                 throw e.explain(server);
@@ -151,16 +146,20 @@ public final class RedisDataset implements Dataset {
                 List<?> names = connections.run(
                         shard.master(),
                         connection -> list(pipeline(connection, database, request).getFirst()));
-                inBatches(included(database, names), handler);
+                passIncluded(database, names, handler);
             }
         }
     }
 
-    private List<DatabaseKey> included(int database, List<?> names) {
-        return names.stream()
+    private void passIncluded(int database, List<?> names, KeyHandler handler)
+            throws IOException, InterruptedException {
+        List<DatabaseKey> keys = names.stream()
                 .map(name -> new DatabaseKey(database, (byte[]) name))
                 .filter(filter::includes)
                 .toList();
+        for (List<DatabaseKey> part : Lists.partition(keys, MAX_BATCH_KEYS)) {
+            handler.accept(part);
+        }
     }
 
     /** Returns the number of keys in all databases that are not skipped, including keys that are. */
@@ -182,7 +181,7 @@ public final class RedisDataset implements Dataset {
                 int database = Integer.parseInt(line.getKey().substring(2));
                 if (filter.includes(database)) {
                     checkSupported(database);
-                    counts.put(database, Long.parseLong(line.getValue().split("[=,]", -1)[1]));
+                    counts.put(database, RedisConnection.attribute(line.getValue(), "keys"));
                 }
             }
         }
@@ -207,19 +206,9 @@ public final class RedisDataset implements Dataset {
     public void inBatches(List<DatabaseKey> keys, KeyHandler handler) throws IOException, InterruptedException {
         for (List<DatabaseKey> part : Lists.partition(keys, MAX_BATCH_KEYS)) {
             Map<DatabaseKey, Long> sizes = sizes(part);
-            List<DatabaseKey> batch = new ArrayList<>();
-            long bytes = 0;
-            for (DatabaseKey key : part) {
-                long size = sizes.getOrDefault(key, 0L);
-                if (!batch.isEmpty() && bytes + size > MAX_BATCH_BYTES) {
-                    handler.accept(batch);
-                    batch = new ArrayList<>();
-                    bytes = 0;
-                }
-                batch.add(key);
-                bytes += size;
+            for (List<DatabaseKey> batch : SizedBatches.of(part, key -> sizes.getOrDefault(key, 0L))) {
+                handler.accept(batch);
             }
-            handler.accept(batch);
         }
     }
 
@@ -261,38 +250,10 @@ public final class RedisDataset implements Dataset {
                 .toList();
     }
 
-    /** Returns the keys that do not exist, without reading any value. */
-    public List<DatabaseKey> absentKeys(List<DatabaseKey> keys) throws IOException {
-        Set<DatabaseKey> absent = new LinkedHashSet<>(keys);
-        route(keys, (route, routed) -> {
-            Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
-            List<@Nullable Object> replies =
-                    runEach(route, Lists.transform(routed, key -> command("PEXPIRETIME", key.name())));
-            for (int i = 0; i < routed.size(); i++) {
-                if (replies.get(i) instanceof ErrorReplyException error) {
-                    errors.put(routed.get(i), error);
-                } else if (number(replies.get(i)) != NO_KEY) {
-                    absent.remove(routed.get(i));
-                }
-            }
-            return errors;
-        });
-        return List.copyOf(absent);
-    }
-
-    /** Returns the source code of the function libraries of all masters. A library on several masters is repeated. */
-    public List<byte[]> libraries() throws IOException {
-        List<byte[]> libraries = new ArrayList<>();
-        for (HostAndPort master : source.masters()) {
-            Object reply = run(new Route(master, 0, false), List.<byte[][]>of(command("FUNCTION", "DUMP")))
-                    .getFirst();
-            if (reply instanceof byte[] payload) {
-                libraries.addAll(LibraryPayload.read(payload, Integer.MAX_VALUE));
-            } else if (reply instanceof ErrorReplyException error && !error.isUnknownCommand()) {
-                throw error.explain(master);
-            }
-        }
-        return libraries;
+    @Override
+    public void readInBatches(List<DatabaseKey> keys, Follower.Inspector handler)
+            throws IOException, InterruptedException {
+        inBatches(keys, batch -> handler.accept(read(batch)));
     }
 
     /**

@@ -57,7 +57,8 @@ final class SentinelGroup implements AutoCloseable {
                         replica.get("ip"), Integer.parseInt(Objects.requireNonNull(replica.get("port")))));
             }
         }
-        return List.copyOf(replicas);
+        // Sentinel remembers a migration as a replica without a port.
+        return replicas.stream().filter(replica -> replica.getPort() != 0).toList();
     }
 
     /** Returns at least one answer. */

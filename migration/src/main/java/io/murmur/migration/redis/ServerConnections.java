@@ -8,17 +8,17 @@ import java.util.Map;
 import redis.clients.jedis.HostAndPort;
 
 /** Keeps one connection to each server that has been used. Not thread-safe. */
-final class ServerConnections implements AutoCloseable {
+public final class ServerConnections implements AutoCloseable {
     private final RedisLogin login;
     private final Duration timeout;
     private final Map<HostAndPort, RedisConnection> connections = new HashMap<>();
 
     /** Commands that may safely run twice. */
-    interface Request<T> {
+    public interface Request<T> {
         T run(RedisConnection connection) throws IOException;
     }
 
-    ServerConnections(RedisLogin login, Duration timeout) {
+    public ServerConnections(RedisLogin login, Duration timeout) {
         this.login = login;
         this.timeout = timeout;
     }
@@ -27,10 +27,10 @@ final class ServerConnections implements AutoCloseable {
      * Runs a request. Repeats it on a new connection if an old one fails, because servers close idle connections.
      * Errors are {@linkplain ErrorReplyException#explain explained}.
      */
-    <T> T run(HostAndPort address, Request<T> request) throws IOException {
+    public <T> T run(HostAndPort address, Request<T> request) throws IOException {
         RedisConnection old = connections.get(address);
         boolean isReused = old != null && old.isOpen();
-        RedisConnection connection = old != null && isReused ? old : connect(address);
+        RedisConnection connection = get(address);
         try {
             return request.run(connection);
         } catch (ErrorReplyException e) {
@@ -43,7 +43,12 @@ final class ServerConnections implements AutoCloseable {
         }
     }
 
-    private RedisConnection connect(HostAndPort address) throws IOException {
+    /** Returns the connection to a server, for commands that must not run twice. Connects if none is open. */
+    public RedisConnection get(HostAndPort address) throws IOException {
+        RedisConnection old = connections.get(address);
+        if (old != null && old.isOpen()) {
+            return old;
+        }
         RedisConnection connection = new RedisConnection(address, login);
         connections.put(address, connection);
         connection.setTimeout(timeout);

@@ -34,6 +34,21 @@ public final class SourcePause {
         this.source = source;
     }
 
+    /**
+     * Finds the replicas that are unreachable, so that {@link #pause} does not wait for them. Changes nothing.
+     *
+     * @throws MigrationException if a replica rejects the login
+     */
+    public void prepare() throws IOException {
+        List<RedisConnection> connections = new ArrayList<>();
+        try {
+            source.shards();
+            connectToReplicas(connections);
+        } finally {
+            connections.forEach(RedisConnection::close);
+        }
+    }
+
     /** Makes the source hold back writes, or extends the pause. If that fails, resumes all servers. */
     public void pause(Duration duration) throws IOException {
         List<RedisConnection> connections = new ArrayList<>();

@@ -1,33 +1,70 @@
 package io.murmur.migration.reverse;
 
+import com.google.common.base.Splitter;
+import io.murmur.migration.redis.RedisConnection;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Shows whether a Redis master still has all writes that it has acknowledged. The replication ID cannot, because it
- * also changes when a master creates or frees its backlog.
+ * Shows whether a Redis master still has all writes that it has acknowledged, and whether it has run the writes of
+ * applications. The replication ID cannot show the former, because it also changes when a master creates or frees its
+ * backlog.
  *
  * @param runId changes when the process restarts
  * @param formerReplicationId changes when the server is promoted, and becomes all zeros with a new or freed backlog
+ * @param applicationWrites how often the process has run {@link #APPLICATION_WRITES}, also in scripts
+ * @param wasReplica whether that number may include the commands of a former master
  */
-record MasterIdentity(String runId, String formerReplicationId) {
-    /** Takes the fields of {@code INFO server replication}. */
+record MasterIdentity(String runId, String formerReplicationId, long applicationWrites, boolean wasReplica) {
+    /** Common writes that a migration never sends. Blocking commands are missing, because a timeout counts as a call. */
+    private static final List<String> APPLICATION_WRITES = List.of(
+            "append", "decr", "decrby", "expire", "expireat", "getdel", "getset", "hincrby", "hmset", "hsetnx", "incr",
+            "incrby", "incrbyfloat", "lmove", "ltrim", "mset", "pfadd", "psetex", "rpoplpush", "set", "setbit", "setex",
+            "setnx", "unlink", "zincrby");
+
+    /** Takes the fields of {@code INFO server replication stats commandstats}. */
     static MasterIdentity of(Map<String, String> info) {
-        return new MasterIdentity(info.getOrDefault("run_id", ""), info.getOrDefault("master_replid2", ""));
+        return new MasterIdentity(
+                info.getOrDefault("run_id", ""),
+                info.getOrDefault("master_replid2", ""),
+                APPLICATION_WRITES.stream()
+                        .mapToLong(name -> RedisConnection.attribute(info.getOrDefault("cmdstat_" + name, ""), "calls"))
+                        .sum(),
+                !"0".equals(info.get("total_net_repl_input_bytes")));
     }
 
-    /** Parses the result of {@link #toString}. */
+    /**
+     * Parses the result of {@link #toString}.
+     *
+     * @throws IllegalArgumentException if the text is damaged
+     */
     static MasterIdentity parse(String text) {
-        int colon = text.indexOf(':');
-        return new MasterIdentity(text.substring(0, Math.max(0, colon)), text.substring(colon + 1));
+        List<String> parts = Splitter.on(':').splitToList(text);
+        if (parts.size() != 4) {
+            throw new IllegalArgumentException(text);
+        }
+        return new MasterIdentity(
+                parts.get(0), parts.get(1), Long.parseLong(parts.get(2)), Boolean.parseBoolean(parts.get(3)));
     }
 
     /** Returns whether this is the same process, and it has been a master since then. */
     boolean continues(MasterIdentity earlier) {
-        return equals(earlier) || (runId.equals(earlier.runId) && formerReplicationId.matches("0+"));
+        return runId.equals(earlier.runId)
+                && (formerReplicationId.equals(earlier.formerReplicationId) || formerReplicationId.matches("0+"));
+    }
+
+    /** Returns whether an application has certainly written to this master since the earlier masters were recorded. */
+    boolean hasApplicationWritesSince(Set<MasterIdentity> earlier) {
+        return earlier.stream()
+                .filter(this::continues)
+                .findAny()
+                .map(known -> applicationWrites > known.applicationWrites)
+                .orElse(!earlier.isEmpty() && !wasReplica && applicationWrites > 0);
     }
 
     @Override
     public String toString() {
-        return runId + ":" + formerReplicationId;
+        return runId + ":" + formerReplicationId + ":" + applicationWrites + ":" + wasReplica;
     }
 }

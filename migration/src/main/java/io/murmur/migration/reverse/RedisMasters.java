@@ -10,32 +10,31 @@ import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
+import io.murmur.migration.redis.ServerConnections;
 import io.murmur.redis.rdb.LibraryPayload;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import redis.clients.jedis.HostAndPort;
 
-/** Sends commands to the masters of the old Redis, and never repeats them. Not thread-safe. */
+/** Sends commands to the masters of the old Redis, and never repeats a write. Not thread-safe. */
 final class RedisMasters implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RedisMasters.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final RedisSource source;
-    private final Map<HostAndPort, RedisConnection> connections = new HashMap<>();
+    private final ServerConnections connections;
     private List<RedisSource.Shard> shards = List.of();
 
     RedisMasters(RedisSource source) {
         this.source = source;
+        this.connections = new ServerConnections(source.login(), TIMEOUT);
     }
 
     /** Finds the current masters, which the other methods use, and returns their identities. */
@@ -43,23 +42,15 @@ final class RedisMasters implements AutoCloseable {
         shards = source.shards();
         Set<MasterIdentity> identities = new HashSet<>();
         for (RedisSource.Shard shard : shards) {
-            try {
-                identities.add(MasterIdentity.of(fields(connection(shard).call("INFO", "server", "replication"))));
-            } catch (ErrorReplyException e) {
-                throw e.explain(shard.master());
-            }
+            identities.add(MasterIdentity.of(connections.run(
+                    shard.master(),
+                    master -> fields(master.call("INFO", "server", "replication", "stats", "commandstats")))));
         }
         return identities;
     }
 
     private RedisConnection connection(RedisSource.Shard shard) throws IOException {
-        RedisConnection connection = connections.get(shard.master());
-        if (connection == null || !connection.isOpen()) {
-            connection = source.connect(shard.master());
-            connections.put(shard.master(), connection);
-            connection.setTimeout(TIMEOUT);
-        }
-        return connection;
+        return connections.get(shard.master());
     }
 
     /**
@@ -130,6 +121,6 @@ final class RedisMasters implements AutoCloseable {
 
     @Override
     public void close() {
-        connections.values().forEach(RedisConnection::close);
+        connections.close();
     }
 }

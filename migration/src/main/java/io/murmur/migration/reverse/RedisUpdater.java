@@ -12,6 +12,7 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.target.MurmurDataset;
 import io.murmur.migration.target.StoredState;
@@ -19,7 +20,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,6 @@ final class RedisUpdater {
 
     private static final int MAX_ROOT_BYTES = 64 << 20;
     private static final int MAX_PAGE_BYTES = 32 << 20;
-    private static final int MAX_BATCH_BYTES = 8 << 20;
 
     private final MurmurDataset murmur;
     private final RedisDataset redis;
@@ -59,23 +58,8 @@ final class RedisUpdater {
         this.masters = masters;
     }
 
-    /** Divides states into batches whose values fit in memory together. */
-    static List<List<StoredState>> batches(Collection<StoredState> states) {
-        List<List<StoredState>> batches = new ArrayList<>();
-        long bytes = 0;
-        for (StoredState state : states) {
-            bytes += state.totalBytes();
-            if (batches.isEmpty() || bytes > MAX_BATCH_BYTES) {
-                batches.add(new ArrayList<>());
-                bytes = state.totalBytes();
-            }
-            batches.getLast().add(state);
-        }
-        return batches;
-    }
-
     /**
-     * Writes a {@linkplain #batches batch} of distinct keys, and returns the states that Redis then has. A state whose
+     * Writes a {@linkplain SizedBatches batch} of distinct keys, and returns the states that Redis then has. A state whose
      * pages have been deleted is replaced with a later one.
      */
     List<StoredState> write(List<StoredState> batch) throws IOException, InterruptedException {

@@ -1,15 +1,13 @@
 package io.murmur.migration.reverse;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.StateFiles;
 import io.murmur.protocol.ChangePosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,24 +36,22 @@ record ReverseCheckpoint(Set<MasterIdentity> masters, Map<Integer, ChangePositio
                 List<String> words = Splitter.on(' ').limit(2).splitToList(line);
                 positions.put(Integer.parseInt(words.getFirst()), ChangePosition.parse(words.getLast()));
             }
+            return new ReverseCheckpoint(
+                    Splitter.on(' ')
+                            .splitToStream(lines.getFirst())
+                            .map(MasterIdentity::parse)
+                            .collect(Collectors.toSet()),
+                    positions);
         } catch (IllegalArgumentException e) {
             throw new MigrationException(file + " is damaged. Delete it to copy all keys to Redis again");
         }
-        return new ReverseCheckpoint(
-                Splitter.on(' ')
-                        .splitToStream(lines.getFirst())
-                        .map(MasterIdentity::parse)
-                        .collect(Collectors.toSet()),
-                positions);
     }
 
     /** Replaces the file atomically, without fsync: after an older or empty file, changes are only copied again. */
     void write(Path folder) throws IOException {
         StringBuilder text = new StringBuilder(Joiner.on(' ').join(masters)).append('\n');
         new TreeMap<>(positions).forEach((database, position) -> text.append(database + " " + position + "\n"));
-        Path next = Files.createDirectories(folder).resolve(FILE_NAME + ".tmp");
-        Files.writeString(next, text, UTF_8);
-        Files.move(next, folder.resolve(FILE_NAME), StandardCopyOption.ATOMIC_MOVE);
+        StateFiles.replace(Files.createDirectories(folder).resolve(FILE_NAME), text.toString());
     }
 
     static void delete(Path folder) throws IOException {

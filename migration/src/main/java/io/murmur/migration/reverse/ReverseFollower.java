@@ -11,6 +11,8 @@ import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
+import io.murmur.migration.data.SizedBatches;
+import io.murmur.migration.data.StateFiles;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisSource;
@@ -22,6 +24,7 @@ import io.murmur.model.Database;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,10 +68,14 @@ public final class ReverseFollower implements Follower {
     /** How much earlier than the cut-over the version of a later write may be, because of different clocks. */
     private static final long MAX_VERSION_LAG_MILLIS = 2000;
 
+    /** The file that exists while the cut-over's pause has not been ended. */
+    private static final String PAUSED = "paused";
+
     private final MurmurTarget target;
     private final RedisSource source;
     private final KeyFilter filter;
     private final Path folder;
+    private final boolean overwrites;
     private final MurmurDataset murmur;
     private final RedisDataset redis;
     private final RedisMasters masters;
@@ -106,16 +113,18 @@ public final class ReverseFollower implements Follower {
     private boolean isFinished;
 
     /**
-     * Creates a follower, without sending a request. When it is first used, it disconnects the clients of Redis, whose
-     * writes the cut-over has paused, and ends the pause.
+     * Creates a follower, without sending a request. If the cut-over has paused Redis, the first use disconnects its
+     * clients and ends the pause.
      *
      * @param folder the directory for the feeds' positions
+     * @param overwrites whether to continue although applications write to Redis
      */
-    public ReverseFollower(MurmurTarget target, RedisSource source, KeyFilter filter, Path folder) {
+    public ReverseFollower(MurmurTarget target, RedisSource source, KeyFilter filter, Path folder, boolean overwrites) {
         this.target = target;
         this.source = source;
         this.filter = filter;
         this.folder = folder;
+        this.overwrites = overwrites;
         this.murmur = new MurmurDataset(target, filter, folder);
         this.redis = new RedisDataset(source, filter);
         this.masters = new RedisMasters(source);
@@ -125,14 +134,22 @@ public final class ReverseFollower implements Follower {
     /**
      * Records that both sides are equal now, so that a follower with this folder copies only later changes. Sends no
      * request to Murmur.
+     *
+     * @param isPaused whether Redis is holding back its clients' writes
      */
-    public static void savePosition(MurmurTarget target, RedisSource source, Path folder) throws IOException {
+    public static void savePosition(MurmurTarget target, RedisSource source, Path folder, boolean isPaused)
+            throws IOException {
         try (MurmurDataset murmur = new MurmurDataset(target, KeyFilter.ALL, folder);
                 RedisMasters masters = new RedisMasters(source)) {
             ChangePosition now = ChangePosition.since(murmur.nowMillis() - MAX_VERSION_LAG_MILLIS);
             Map<Integer, ChangePosition> positions = new HashMap<>();
             ALL_DATABASES.forEach(database -> positions.put(database, now));
             new ReverseCheckpoint(masters.refresh(), positions).write(folder);
+        }
+        if (isPaused) {
+            StateFiles.replaceDurably(folder.resolve(PAUSED), "");
+        } else {
+            Files.deleteIfExists(folder.resolve(PAUSED));
         }
     }
 
@@ -226,7 +243,7 @@ public final class ReverseFollower implements Follower {
 
     /** Makes Redis reflect everything that the feeds have delivered. */
     private void flush() throws IOException, InterruptedException {
-        for (List<StoredState> batch : RedisUpdater.batches(unwritten.values())) {
+        for (List<StoredState> batch : SizedBatches.of(unwritten.values(), StoredState::totalBytes)) {
             write(batch);
             batch.forEach(state -> unwritten.remove(state.key()));
         }
@@ -265,7 +282,7 @@ public final class ReverseFollower implements Follower {
         if (knownMasters == null) {
             knownMasters = start();
         }
-        Set<MasterIdentity> current = masters.refresh();
+        Set<MasterIdentity> current = refreshMasters(knownMasters);
         if (!knownMasters.stream().allMatch(known -> current.stream().anyMatch(now -> now.continues(known)))) {
             startCopy("Redis has restarted or failed over, and may have lost writes");
             ALL_DATABASES.forEach(this::dropFeed);
@@ -290,12 +307,26 @@ public final class ReverseFollower implements Follower {
     /** Reads the saved positions, makes Redis accept writes, and returns the masters that the positions apply to. */
     private Set<MasterIdentity> start() throws IOException {
         ReverseCheckpoint saved = ReverseCheckpoint.read(folder);
-        new SourcePause(source).disconnectClientsAndResume();
+        if (Files.exists(folder.resolve(PAUSED))) {
+            refreshMasters(saved.masters());
+            new SourcePause(source).disconnectClientsAndResume();
+            Files.delete(folder.resolve(PAUSED));
+        }
         idlePositions.putAll(saved.positions());
         if (idlePositions.isEmpty()) {
             startCopy("there is no saved position");
         }
         return saved.masters();
+    }
+
+    /** Returns the current masters, unless applications use Redis again, so that it may have the newer data. */
+    private Set<MasterIdentity> refreshMasters(Set<MasterIdentity> known) throws IOException {
+        Set<MasterIdentity> current = masters.refresh();
+        if (!overwrites && current.stream().anyMatch(master -> master.hasApplicationWritesSince(known))) {
+            throw new MigrationException("applications have written to Redis since the cut-over, so it is no longer"
+                    + " updated. If only Murmur's data counts, add --replace, and then run --verify --repair");
+        }
+        return current;
     }
 
     private void startCopy(String reason) {
@@ -356,7 +387,7 @@ public final class ReverseFollower implements Follower {
             return;
         }
         List<StoredState> states = murmur.readStored(keys.stream().distinct().toList());
-        for (List<StoredState> batch : RedisUpdater.batches(states)) {
+        for (List<StoredState> batch : SizedBatches.of(states, StoredState::totalBytes)) {
             Map<Boolean, List<StoredState>> byAge = batch.stream()
                     .collect(Collectors.partitioningBy(state -> isFinished || isCaughtUpTo(state.writtenAtMillis())));
             List<StoredState> expected = new ArrayList<>(byAge.getOrDefault(true, List.of()));

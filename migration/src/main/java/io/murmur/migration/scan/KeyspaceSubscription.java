@@ -112,7 +112,7 @@ final class KeyspaceSubscription implements AutoCloseable {
         this.listener = listener;
         messages.setTimeout(TIMEOUT);
         queries.setTimeout(TIMEOUT);
-        String flags = readSetting();
+        String flags = readSetting(queries);
         isSettingReadable = flags != null;
         if (flags == null) {
             LOG.warn("Cannot read {} on {}. Make sure that it includes the flags EA", SETTING, messages.address());
@@ -128,7 +128,7 @@ final class KeyspaceSubscription implements AutoCloseable {
     }
 
     /** Returns the setting's flags after checking them, or null if the server does not reveal them. */
-    private @Nullable String readSetting() throws IOException {
+    static @Nullable String readSetting(RedisConnection queries) throws IOException {
         String flags;
         try {
             flags = pairs(queries.call("CONFIG", "GET", SETTING)).get(SETTING);
@@ -136,13 +136,13 @@ final class KeyspaceSubscription implements AutoCloseable {
             return null;
         }
         if (flags != null && !(flags.contains("A") && (flags.contains("E") || flags.contains("K")))) {
-            throw notificationsAreOff("has " + SETTING + " '" + flags + "'", "'" + flags.replace("E", "") + "EA'");
+            throw notificationsAreOff(queries, "has " + SETTING + " '" + flags + "'", "'" + flags.replace("E", "") + "EA'");
         }
         return flags;
     }
 
-    private MigrationException notificationsAreOff(String observation, String value) {
-        return new MigrationException(messages.address() + " " + observation + ", but --scan needs a notification of"
+    private static MigrationException notificationsAreOff(RedisConnection server, String observation, String value) {
+        return new MigrationException(server.address() + " " + observation + ", but --scan needs a notification of"
                 + " every change. Set " + SETTING + " to " + value + " on all masters and replicas, with CONFIG SET or"
                 + " in the parameters of the managed service");
     }
@@ -224,7 +224,7 @@ final class KeyspaceSubscription implements AutoCloseable {
                 changes.add(change);
             }
         }
-        if (!isSettingReadable || readSetting() == null) {
+        if (!isSettingReadable || readSetting(queries) == null) {
             checkExpectedEvents();
         }
         return changes;
@@ -235,14 +235,14 @@ final class KeyspaceSubscription implements AutoCloseable {
         for (Map.Entry<String, String> expected : CERTAIN_EVENTS.entrySet()) {
             if (statistics.hasSucceeded(expected.getKey(), firstStatistics)
                     && !seenEvents.contains(expected.getValue())) {
-                throw notificationsAreOff("sent no notification for the command " + expected.getKey(), "'EA'");
+                throw notificationsAreOff(queries, "sent no notification for the command " + expected.getKey(), "'EA'");
             }
         }
         // SET with a condition may change nothing.
         if (seenEvents.isEmpty()
                 && statistics.hasSucceeded("set", firstStatistics)
                 && statistics.hasChangedData(firstStatistics)) {
-            throw notificationsAreOff("sent no notification for the command set", "'EA'");
+            throw notificationsAreOff(queries, "sent no notification for the command set", "'EA'");
         }
     }
 

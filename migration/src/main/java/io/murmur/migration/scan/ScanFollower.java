@@ -1,5 +1,7 @@
 package io.murmur.migration.scan;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.Comparators;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
@@ -8,11 +10,15 @@ import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
+import io.murmur.migration.redis.FunctionLibraries;
+import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.scan.KeyspaceSubscription.SilentChange;
 import io.murmur.migration.target.MurmurDataset;
 import io.murmur.migration.target.MurmurTarget;
+import io.murmur.migration.verify.Metadata;
+import io.murmur.migration.verify.RespMetadata;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,10 +58,18 @@ public final class ScanFollower implements Follower {
 
     private static final int DEFERRAL_FACTOR = 9;
 
+    private static final KeyState CHECKPOINT =
+            new KeyState(DatabaseKey.CHECKPOINT, new RedisValue.Text("scan".getBytes(UTF_8)), RedisValue.Field.NEVER);
+
+    /** Replaces the function libraries that were copied before. */
+    interface LibraryWriter {
+        void write(Map<String, byte[]> libraries) throws IOException;
+    }
+
     private final RedisSource source;
     private final RedisDataset origin;
     private final Dataset replica;
-    private final LibraryCopier libraries;
+    private final LibraryWriter libraries;
     private final KeyFilter filter;
     private final DirtyKeys dirty = new DirtyKeys(System::nanoTime);
 
@@ -85,15 +99,28 @@ public final class ScanFollower implements Follower {
      * @param folder an existing directory for temporary files and the names of the copied function libraries
      */
     public ScanFollower(RedisSource source, MurmurTarget target, KeyFilter filter, Path folder) {
-        this(source, new MurmurDataset(target, filter, folder), new LibraryCopier(target::connect, folder), filter);
+        this(source, new MurmurDataset(target, filter, folder), filter, libraries -> {
+            try (RedisConnection node = target.connect()) {
+                FunctionLibraries.write(libraries, node, folder.resolve("libraries"));
+            }
+        });
     }
 
-    ScanFollower(RedisSource source, Dataset replica, LibraryCopier libraries, KeyFilter filter) {
+    ScanFollower(RedisSource source, Dataset replica, KeyFilter filter, LibraryWriter libraries) {
         this.source = source;
         this.origin = new RedisDataset(source, filter);
         this.replica = replica;
         this.libraries = libraries;
         this.filter = filter;
+    }
+
+    /**
+     * Checks a master's settings, if it reveals them.
+     *
+     * @throws MigrationException if it sends too few notifications
+     */
+    public static void checkSettings(RedisConnection master) throws IOException {
+        KeyspaceSubscription.readSetting(master);
     }
 
     @Override
@@ -126,8 +153,7 @@ public final class ScanFollower implements Follower {
         if (!hasFullCopy) {
             copyAll();
         }
-        origin.inBatches(List.copyOf(keys), batch -> {
-            List<KeyState> states = origin.read(batch);
+        origin.readInBatches(List.copyOf(keys), states -> {
             check();
             if (hasFullCopy) {
                 write(states.stream().filter(state -> dirty.contains(state.key())).toList());
@@ -142,17 +168,19 @@ public final class ScanFollower implements Follower {
         copiedKeys.set(0);
         copiedBytes.set(0);
         totalKeys = origin.estimateSize();
-        // An earlier run with PSYNC must not resume from its checkpoint after this copy.
-        replica.write(List.of(KeyState.absent(DatabaseKey.CHECKPOINT)));
-        replica.scan(keys -> {
-            write(origin.absentKeys(keys).stream().map(KeyState::absent).toList());
-            followDuringScan();
-        });
-        origin.scan(keys -> {
+        replica.write(List.of(CHECKPOINT));
+        try (Metadata metadata = RespMetadata.of(source)) {
+            // This may delete a key whose slot is moving. The second scan copies it again.
+            replica.scan(keys -> {
+                write(metadata.missing(keys).stream().map(KeyState::absent).toList());
+                followDuringScan();
+            });
+        }
+        origin.scan(scanned -> origin.inBatches(scanned, keys -> {
             copiedBytes.addAndGet(copy(keys));
             copiedKeys.addAndGet(keys.size());
             followDuringScan();
-        });
+        }));
         copyFunctionsIfDirty();
         hasFullCopy = true;
     }
@@ -292,7 +320,13 @@ public final class ScanFollower implements Follower {
 
     private void copyFunctionsIfDirty() throws IOException {
         if (areFunctionsDirty) {
-            libraries.copy(origin.libraries());
+            Map<String, byte[]> all = new HashMap<>();
+            for (HostAndPort master : source.masters()) {
+                try (RedisConnection connection = source.connect(master)) {
+                    FunctionLibraries.read(connection).forEach(all::putIfAbsent);
+                }
+            }
+            libraries.write(all);
             areFunctionsDirty = false;
         }
     }
@@ -303,7 +337,8 @@ public final class ScanFollower implements Follower {
     }
 
     @Override
-    public void finish() {
+    public void finish() throws IOException, InterruptedException {
+        replica.write(List.of(KeyState.absent(DatabaseKey.CHECKPOINT)));
         isFinished = true;
     }
 

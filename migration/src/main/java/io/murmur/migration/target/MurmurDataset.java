@@ -21,9 +21,11 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
+import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.migration.load.PageDownloader;
 import io.murmur.migration.load.RdbLoader;
@@ -141,8 +143,20 @@ public final class MurmurDataset implements Dataset {
 
     @Override
     public List<KeyState> read(List<DatabaseKey> keys) throws IOException, InterruptedException {
-        List<KeyState> states = new ArrayList<>(keys.size());
-        for (StoredState stored : readStored(keys)) {
+        return downloadAll(readStored(keys));
+    }
+
+    @Override
+    public void readInBatches(List<DatabaseKey> keys, Follower.Inspector handler)
+            throws IOException, InterruptedException {
+        for (List<StoredState> batch : SizedBatches.of(readStored(keys), StoredState::totalBytes)) {
+            handler.accept(downloadAll(batch));
+        }
+    }
+
+    private List<KeyState> downloadAll(List<StoredState> batch) throws IOException, InterruptedException {
+        List<KeyState> states = new ArrayList<>(batch.size());
+        for (StoredState stored : batch) {
             states.add(download(stored).state());
         }
         return states;

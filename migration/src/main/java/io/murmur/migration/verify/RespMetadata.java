@@ -170,8 +170,7 @@ public final class RespMetadata implements Metadata {
     public long clockOffsetMillis() throws IOException {
         long offset = Long.MIN_VALUE;
         for (Server server : servers()) {
-            String micros = RedisConnection.fields(server.connection().call("INFO", "server")).get("server_time_usec");
-            offset = Math.max(offset, micros == null ? 0 : Long.parseLong(micros) / 1000 - System.currentTimeMillis());
+            offset = Math.max(offset, server.connection().clockOffsetMillis());
         }
         return offset;
     }

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyState;
+import io.murmur.migration.target.MurmurTarget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,15 +25,12 @@ import java.util.function.Consumer;
  * {@link Follower#inspect}. Memory use does not depend on the number of keys. Not thread-safe.
  */
 public final class Verifier {
-    /** The number of keys whose values are in memory together. */
+    /** Limits the values in memory even if Redis does not reveal their sizes. */
     private static final int BATCH_KEYS = 250;
 
     private static final int MAX_INSPECTIONS = 3;
     private static final int MAX_PRINTED_KEYS = 1_000;
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
-
-    /** The default of {@code max-clock-drift}: by so much, a node's clock may be ahead of the one that was asked. */
-    private static final long CLOCK_DRIFT_MILLIS = 500;
 
     private final MigrationSide origin;
     private final MigrationSide replica;
@@ -103,11 +101,9 @@ public final class Verifier {
         clockOffsetMillis = Math.max(origin.metadata().clockOffsetMillis(), replica.metadata().clockOffsetMillis());
         printedNanos = System.nanoTime();
         origin.dataset().scan(scanned -> {
-            for (List<DatabaseKey> batch : Lists.partition(scanned, BATCH_KEYS)) {
-                keys += batch.size();
-                suspect(mismatches(origin.dataset().read(batch)).keySet(), onChanging);
-                printProgress("verifying: " + keys + " keys so far");
-            }
+            keys += scanned.size();
+            suspect(compareValues(scanned).keySet(), onChanging);
+            printProgress("verifying: " + keys + " keys so far");
         });
         replica.dataset().scan(scanned -> {
             suspect(origin.metadata().missing(scanned), onChanging);
@@ -157,7 +153,7 @@ public final class Verifier {
     private Map<DatabaseKey, String> mismatches(List<KeyState> expected) throws IOException, InterruptedException {
         List<KeyState> actual = replica.dataset().read(expected.stream().map(KeyState::key).toList());
         StateComparison comparison = new StateComparison(
-                origin.name(), replica.name(), System.currentTimeMillis() + clockOffsetMillis + CLOCK_DRIFT_MILLIS);
+                origin.name(), replica.name(), System.currentTimeMillis() + clockOffsetMillis + MurmurTarget.CLOCK_DRIFT_MILLIS);
         Map<DatabaseKey, String> mismatches = new LinkedHashMap<>();
         for (int i = 0; i < expected.size(); i++) {
             String difference = comparison.difference(expected.get(i), actual.get(i));
@@ -195,7 +191,7 @@ public final class Verifier {
     private Map<DatabaseKey, String> compareValues(List<DatabaseKey> compared) throws IOException, InterruptedException {
         Map<DatabaseKey, String> mismatches = new LinkedHashMap<>();
         for (List<DatabaseKey> batch : Lists.partition(compared, BATCH_KEYS)) {
-            mismatches.putAll(mismatches(origin.dataset().read(batch)));
+            origin.dataset().readInBatches(batch, states -> mismatches.putAll(mismatches(states)));
         }
         return mismatches;
     }

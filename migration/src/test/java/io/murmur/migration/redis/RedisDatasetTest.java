@@ -52,12 +52,12 @@ class RedisDatasetTest {
     }
 
     @Test
-    void scanLimitsTheBytesOfEachBatch() throws Exception {
+    void limitsTheBytesOfEachBatch() throws Exception {
         for (int i = 0; i < 6; i++) {
             client.run("SETRANGE large" + i + " 3000000 x");
         }
         List<Integer> sizes = new ArrayList<>();
-        dataset.scan(keys -> sizes.add(keys.size()));
+        dataset.scan(keys -> dataset.readInBatches(keys, states -> sizes.add(states.size())));
         assertThat(sizes).containsExactly(2, 2, 2);
     }
 

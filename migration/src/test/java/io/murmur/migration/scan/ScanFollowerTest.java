@@ -11,6 +11,8 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.redis.FunctionLibraries;
+import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
@@ -54,9 +56,11 @@ class ScanFollowerTest {
     }
 
     private ScanFollower newFollower(KeyFilter filter) {
-        LibraryCopier libraries =
-                new LibraryCopier(() -> target.connect(target.masters().getFirst()), folder);
-        return closing(new ScanFollower(source, new RedisDataset(target, filter), libraries, filter));
+        return closing(new ScanFollower(source, new RedisDataset(target, filter), filter, libraries -> {
+            try (RedisConnection connection = target.connect(target.masters().getFirst())) {
+                FunctionLibraries.write(libraries, connection, folder.resolve("libraries"));
+            }
+        }));
     }
 
     private <T extends AutoCloseable> T closing(T resource) {
@@ -79,7 +83,7 @@ class ScanFollowerTest {
 
     private void assertDrainsToEqualData(int fullCopies) throws Exception {
         follower.drain();
-        assertThat(KeyspaceSnapshot.of(replica).differences(KeyspaceSnapshot.of(origin)))
+        assertThat(KeyspaceSnapshot.of(replica).without("murmur:migration").differences(KeyspaceSnapshot.of(origin)))
                 .isEmpty();
         assertThat(follower.progress().fullCopies()).isEqualTo(fullCopies);
     }
@@ -177,6 +181,7 @@ class ScanFollowerTest {
         follower.step();
         run("SET tmp:2 1");
         follower.drain();
+        follower.finish();
         assertThat(replica.run("KEYS *")).isEqualTo("[\"a\"]");
     }
 
@@ -195,6 +200,7 @@ class ScanFollowerTest {
     @Test
     void reportsWriteAfterFinish() throws Exception {
         follower.drain();
+        assertThat(replica.run("EXISTS murmur:migration")).isEqualTo("1");
         follower.finish();
         follower.step();
         run("SET late 1");

@@ -264,7 +264,7 @@ class RedisSourcesTest {
                             .filter(key -> last.slots().get(key.slot()) && !key.equals(moved))
                             .toList());
             dataset.write(List.of(KeyState.absent(moved)));
-            assertThat(dataset.absentKeys(keys)).containsExactly(moved);
+            assertThat(dataset.read(keys)).filteredOn(state -> state.value() == null).containsExactly(KeyState.absent(moved));
 
             // The last master refuses to pause, so the first one is resumed.
             redis.run(from, "ACL SETUSER " + RedisDeployment.USER + " -client|pause");

@@ -66,6 +66,7 @@ class ReverseFollowerTest {
     private MurmurTarget target;
     private RespClient writer;
     private KeyFilter filter = KeyFilter.ALL;
+    private boolean overwrites;
     private ReverseFollower follower;
 
     @BeforeAll
@@ -104,7 +105,7 @@ class ReverseFollowerTest {
     }
 
     private ReverseFollower newFollower() {
-        return new ReverseFollower(target, source, filter, folder.resolve("state"));
+        return new ReverseFollower(target, source, filter, folder.resolve("state"), overwrites);
     }
 
     private void restartFollower() {
@@ -185,6 +186,41 @@ class ReverseFollowerTest {
     }
 
     @Test
+    void doesNotOverwriteRedisThatApplicationsUseAgain() throws Exception {
+        connectToStandalone();
+        ReverseFollower.savePosition(target, source, folder.resolve("state"), true);
+        onMurmur("SET key old");
+        try (RespClient application = redis.client(redis.master())) {
+            application.call("SET", "key", "new");
+            assertThatThrownBy(follower::drain).hasMessageContaining("applications have written to Redis");
+            assertThat(application.run("GET key")).contains("new");
+        }
+        overwrites = true;
+        restartFollower();
+        assertEqualAfterDrain(0);
+
+        overwrites = false;
+        restartFollower();
+        try (RespClient application = redis.client(redis.master())) {
+            // Only the first start disconnects clients.
+            follower.drain();
+            application.call("SET", "key", "new");
+            assertThatThrownBy(follower::drain).hasMessageContaining("applications have written to Redis");
+        }
+    }
+
+    @Test
+    void readsLargeValuesInSeveralBatches() throws Exception {
+        connectToStandalone();
+        onMurmur("SETRANGE a 3000000 x", "SETRANGE b 3000000 x", "SETRANGE c 3000000 x");
+        List<Integer> sizes = new ArrayList<>();
+        try (MurmurDataset dataset = new MurmurDataset(target, filter, folder)) {
+            dataset.scan(keys -> dataset.readInBatches(keys, states -> sizes.add(states.size())));
+        }
+        assertThat(sizes).containsExactly(2, 1);
+    }
+
+    @Test
     @Tag("soak")
     void resumesAtTheCutOverAndAfterRestart() throws Exception {
         connectToStandalone();
@@ -193,7 +229,7 @@ class ReverseFollowerTest {
         // Writes just before the cut-over are copied again.
         Await.elapse(Duration.ofMillis(2500));
         onRedis("CLIENT PAUSE 600000 WRITE");
-        ReverseFollower.savePosition(target, source, folder.resolve("state"));
+        ReverseFollower.savePosition(target, source, folder.resolve("state"), true);
         try (RespClient paused = redis.client(redis.master())) {
             paused.send("SET", "late", "1");
             redis.awaitReply(redis.master(), "INFO clients", "blocked_clients:1");

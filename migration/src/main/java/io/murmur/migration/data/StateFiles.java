@@ -1,0 +1,54 @@
+package io.murmur.migration.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Objects;
+
+/** Replaces the files of the state folder atomically, by renaming a temporary file. */
+public final class StateFiles {
+    private StateFiles() {}
+
+    /** Writes the new content of a file. */
+    public interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** Replaces a file without fsync. After a power failure, it may be older or incomplete. */
+    public static void replace(Path file, Content content) throws IOException {
+        replace(file, content, false);
+    }
+
+    /** Replaces a text file without fsync. */
+    public static void replace(Path file, String text) throws IOException {
+        replace(file, out -> out.write(text.getBytes(UTF_8)));
+    }
+
+    /** Replaces a text file so that it survives a power failure. */
+    public static void replaceDurably(Path file, String text) throws IOException {
+        replace(file, out -> out.write(text.getBytes(UTF_8)), true);
+        sync(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+    }
+
+    private static void replace(Path file, Content content, boolean syncs) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        try (OutputStream out = Files.newOutputStream(next)) {
+            content.writeTo(out);
+        }
+        if (syncs) {
+            sync(next);
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path)) {
+            channel.force(true);
+        }
+    }
+}

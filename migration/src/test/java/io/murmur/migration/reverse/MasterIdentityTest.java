@@ -1,0 +1,25 @@
+package io.murmur.migration.reverse;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MasterIdentityTest {
+    @ParameterizedTest
+    @CsvSource({
+        "same:0:5:true, false",
+        "same:0:6:true, true",
+        "same:0:0:true, false",
+        "restarted:0:0:false, false",
+        "restarted:0:1:false, true",
+        "promoted:1:9:true, false"
+    })
+    void noticesWritesOfApplications(String now, boolean expected) {
+        MasterIdentity master = MasterIdentity.parse(now);
+        assertThat(master.hasApplicationWritesSince(Set.of(MasterIdentity.parse("same:0:5:true"))))
+                .isEqualTo(expected);
+        assertThat(master.hasApplicationWritesSince(Set.of())).isFalse();
+    }
+}
