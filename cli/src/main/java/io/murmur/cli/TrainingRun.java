@@ -1,5 +1,9 @@
 package io.murmur.cli;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
@@ -9,6 +13,9 @@ import io.murmur.node.HttpToken;
 import io.murmur.node.Node;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.net.FreePorts;
+import io.murmur.redis.rdb.RdbDialect;
+import io.murmur.redis.rdb.RdbFileWriter;
+import io.murmur.redis.rdb.RedisValue;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +23,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,10 +40,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Training workload for the JVM's ahead-of-time cache. Runs four nodes in one process through requests at several
- * consistency levels, Redis commands, a restart, a join and a leave.
+ * consistency levels, Redis commands, an import, a restart, a join and a leave.
  *
  * <p>The JVM archives the loaded classes and, from Java 25, the method profiles (JEP 483 and 515). A node started with
  * the archive warms up faster, including the code for its first join (docs/decisions/0022). {@code murmur train} runs
@@ -122,6 +131,7 @@ public final class TrainingRun implements AutoCloseable {
             runTransactions();
             runKeyScans(node("a").respPort());
             sendHandshakeCommands(node("a").respPort());
+            runImport();
             cache.clear();
             stop("c");
             call(cache, ConsistencyLevel.QUORUM);
@@ -194,19 +204,47 @@ public final class TrainingRun implements AutoCloseable {
 
     /** Runs {@code murmur leave}, so that the command-line classes are archived too. */
     private void leave(String name) throws IOException {
-        Node contact = node("a");
+        runCommand("leave", name);
+        stop(name);
+    }
+
+    /** Imports strings, hashes and lists, of which a few are paged. */
+    private void runImport() throws IOException {
+        Path dump = folder.resolve("dump.rdb");
+        try (FileChannel file = FileChannel.open(dump, CREATE, READ, WRITE)) {
+            RdbFileWriter rdb = new RdbFileWriter(file, RdbDialect.REDIS_7_2);
+            for (int key = 0; key < requestsPerPhase; key++) {
+                List<byte[]> elements = IntStream.range(0, key % 32 < 3 ? 400 : 10)
+                        .mapToObj(index -> ("element-" + index).getBytes(StandardCharsets.US_ASCII))
+                        .toList();
+                RedisValue value = switch (key % 4) {
+                    case 0 -> new RedisValue.Elements(elements);
+                    case 1 ->
+                        new RedisValue.Fields(elements.stream()
+                                .map(name -> new RedisValue.Field(name, name, RedisValue.Field.NEVER))
+                                .toList());
+                    default -> new RedisValue.Text(VALUE);
+                };
+                rdb.startKey(0, ("imported-" + key).getBytes(StandardCharsets.US_ASCII), RedisValue.Field.NEVER)
+                        .write(value);
+            }
+            rdb.finish();
+        }
+        runCommand("import", dump.toString());
+    }
+
+    private void runCommand(String command, String argument) {
         int exitCode = Main.commandLine()
                 .execute(
-                        "leave",
-                        name,
+                        command,
+                        argument,
                         "--http",
-                        "127.0.0.1:" + contact.httpPort(),
+                        "127.0.0.1:" + node("a").httpPort(),
                         "--token-file",
                         folder.resolve("a").resolve(HttpToken.FILE).toString());
         if (exitCode != 0) {
-            throw new IllegalStateException("leave: exit code " + exitCode);
+            throw new IllegalStateException(command + ": exit code " + exitCode);
         }
-        stop(name);
     }
 
     /** A cluster event to run under load. */
