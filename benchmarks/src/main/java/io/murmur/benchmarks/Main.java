@@ -13,6 +13,7 @@ import io.murmur.benchmarks.near.NearCommand;
 import io.murmur.benchmarks.peers.CacheableCommand;
 import io.murmur.benchmarks.peers.PeersCommand;
 import io.murmur.benchmarks.peers.ScaleCommand;
+import io.murmur.benchmarks.rdb.RdbImportCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -32,6 +33,7 @@ import picocli.CommandLine.Command;
             FailoverCommand.class,
             MemoryCommand.class,
             DiskCommand.class,
+            RdbImportCommand.class,
             ScaleCommand.class,
             HitRatioCommand.class,
             JmhCommand.class
