@@ -5,6 +5,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.BulkOperations;
 import io.murmur.client.internal.cache.InternalCache;
@@ -360,6 +361,9 @@ public final class BulkEntryWriter {
             onRejected.accept(rejections.remove());
         }
         Throwable thrown = failure.get();
+        if (thrown instanceof MurmurException cause) {
+            throw MurmurFailures.toIoException(cause);
+        }
         if (thrown != null) {
             throw new IOException("failed to write an entry to the cluster: " + thrown.getMessage(), thrown);
         }

@@ -203,7 +203,7 @@ public final class RdbLoader {
                     .or(() -> client.describeCache(database.parent()))
                     .orElseThrow(() -> new IOException("there is no cache '" + cache + "'"));
         } catch (MurmurException e) {
-            throw new IOException("cache '" + cache + "' could not be created or read: " + e.getMessage(), e);
+            throw MurmurFailures.toIoException(e);
         }
         knownCaches.put(cache, description);
         return description;

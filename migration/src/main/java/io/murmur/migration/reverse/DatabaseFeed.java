@@ -4,7 +4,7 @@ import io.murmur.client.Cache;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.MurmurException;
-import io.murmur.migration.target.MurmurFailures;
+import io.murmur.migration.load.MurmurFailures;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
 import java.io.IOException;

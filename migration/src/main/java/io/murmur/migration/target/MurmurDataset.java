@@ -19,6 +19,7 @@ import io.murmur.datatypes.tree.PageLists;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
+import io.murmur.migration.load.MurmurFailures;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;

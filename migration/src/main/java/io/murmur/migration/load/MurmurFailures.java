@@ -1,4 +1,4 @@
-package io.murmur.migration.target;
+package io.murmur.migration.load;
 
 import io.murmur.client.AuthenticationException;
 import io.murmur.client.MurmurException;
