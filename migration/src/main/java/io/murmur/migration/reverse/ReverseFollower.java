@@ -389,7 +389,7 @@ public final class ReverseFollower implements Follower {
         List<StoredState> states = murmur.readStored(keys.stream().distinct().toList());
         for (List<StoredState> batch : SizedBatches.of(states, StoredState::totalBytes)) {
             Map<Boolean, List<StoredState>> byAge = batch.stream()
-                    .collect(Collectors.partitioningBy(state -> isFinished || isCaughtUpTo(state.writtenAtMillis())));
+                    .collect(Collectors.partitioningBy(state -> isFinished || isDelivered(state)));
             List<StoredState> expected = new ArrayList<>(byAge.getOrDefault(true, List.of()));
             expected.addAll(write(byAge.getOrDefault(false, List.of())));
             List<KeyState> downloaded = new ArrayList<>();
@@ -401,6 +401,14 @@ public final class ReverseFollower implements Follower {
             }
             inspector.accept(downloaded);
         }
+    }
+
+    /** Asks only the feed of the state's database, because the feed of a new database has delivered nothing yet. */
+    private boolean isDelivered(StoredState state) {
+        DatabaseFeed feed = feeds.get(state.key().database());
+        return feed == null
+                ? state.value() == null
+                : murmur.toUnixMillis(feed.caughtUpToMillis()) >= state.writtenAtMillis() + MAX_REPORT_DELAY_MILLIS;
     }
 
     @Override

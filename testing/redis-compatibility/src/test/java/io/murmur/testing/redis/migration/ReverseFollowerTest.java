@@ -264,6 +264,7 @@ class ReverseFollowerTest {
     @Test
     @Tag("soak")
     void replacesLargeValueThatRedisHasLost() throws Exception {
+        overwrites = true;
         connectToStandalone();
         writeLargeValues();
         onMurmur("SETRANGE string 9000000 a");
@@ -337,6 +338,7 @@ class ReverseFollowerTest {
     @Test
     @Tag("soak")
     void inspectionHidesNoDifferenceAndFinishNoticesWrites() throws Exception {
+        overwrites = true;
         connectToStandalone();
         onMurmur("MSET damaged 1 changed 1");
         assertEqualAfterDrain(1);
