@@ -20,6 +20,7 @@ import io.murmur.redis.rdb.RedisValue;
 import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,7 +116,7 @@ class RedisSourcesTest {
                         .options("--repl-ping-replica-period", "1000")
                         .standalone();
                 RespClient writer = redis.client(redis.master());
-                Socket replica = new Socket("127.0.0.1", redis.master());
+                Socket replica = new Socket(InetAddress.getLoopbackAddress(), redis.master());
                 RedisSource source = source(redis, redis.master());
                 RedisDataset dataset = new RedisDataset(source, KeyFilter.ALL)) {
             // A master counts its offset once it has had a replica.
