@@ -1,6 +1,7 @@
 package io.murmur.migration.check;
 
 import io.murmur.client.CacheDescription;
+import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.progress.ByteSizes;
@@ -9,7 +10,6 @@ import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.SourcePause;
 import io.murmur.migration.scan.ScanFollower;
-import io.murmur.migration.target.MurmurTarget;
 import io.murmur.model.Database;
 import java.io.IOException;
 import java.nio.file.Path;

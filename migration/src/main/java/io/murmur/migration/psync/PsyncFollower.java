@@ -1,6 +1,8 @@
 package io.murmur.migration.psync;
 
 import com.google.common.collect.Iterables;
+import io.murmur.migration.cluster.MurmurDataset;
+import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
@@ -10,10 +12,8 @@ import io.murmur.migration.data.Progress;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
-import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.RedisSource.Shard;
-import io.murmur.migration.target.MurmurDataset;
-import io.murmur.migration.target.MurmurTarget;
+import io.murmur.migration.redis.RedisSource;
 import io.murmur.model.Database;
 import io.murmur.model.Slots;
 import io.murmur.redis.rdb.RdbDialect;

@@ -5,11 +5,11 @@ import static io.murmur.migration.redis.RedisConnection.fields;
 import static io.murmur.migration.redis.RedisConnection.list;
 import static io.murmur.migration.redis.RedisConnection.text;
 
+import io.murmur.migration.cluster.MurmurDataset;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
-import io.murmur.migration.target.MurmurDataset;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,12 +1,12 @@
 package io.murmur.migration.psync;
 
 import com.google.common.io.CountingInputStream;
+import io.murmur.migration.cluster.MurmurDataset;
+import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.load.RdbLoader;
-import io.murmur.migration.target.MurmurDataset;
-import io.murmur.migration.target.MurmurTarget;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;

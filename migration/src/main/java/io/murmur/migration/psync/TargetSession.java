@@ -4,11 +4,11 @@ import static io.murmur.migration.redis.RedisConnection.command;
 import static io.murmur.migration.redis.RedisConnection.list;
 import static io.murmur.migration.redis.RedisConnection.text;
 
+import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.RedisConnection;
-import io.murmur.migration.target.MurmurTarget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

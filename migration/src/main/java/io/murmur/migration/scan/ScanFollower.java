@@ -3,6 +3,8 @@ package io.murmur.migration.scan;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Comparators;
+import io.murmur.migration.cluster.MurmurDataset;
+import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
@@ -15,8 +17,6 @@ import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.scan.KeyspaceSubscription.SilentChange;
-import io.murmur.migration.target.MurmurDataset;
-import io.murmur.migration.target.MurmurTarget;
 import io.murmur.migration.verify.Metadata;
 import io.murmur.migration.verify.RespMetadata;
 import io.murmur.redis.rdb.RedisValue;

@@ -3,13 +3,13 @@ package io.murmur.migration.verify;
 import static io.murmur.migration.redis.RedisConnection.command;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
-import io.murmur.migration.target.MurmurTarget;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,10 +2,10 @@ package io.murmur.migration.verify;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyState;
-import io.murmur.migration.target.MurmurTarget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.murmur.migration.target;
+package io.murmur.migration.cluster;
 
 import com.google.common.collect.Iterables;
 import io.murmur.client.BatchResult;
@@ -19,7 +19,6 @@ import io.murmur.datatypes.tree.PageLists;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
-import io.murmur.migration.load.MurmurFailures;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
@@ -28,6 +27,7 @@ import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.load.BulkEntryWriter;
+import io.murmur.migration.load.MurmurFailures;
 import io.murmur.migration.load.PageDownloader;
 import io.murmur.migration.load.RdbLoader;
 import io.murmur.migration.load.TransferClient;

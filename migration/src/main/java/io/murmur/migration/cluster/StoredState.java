@@ -1,4 +1,4 @@
-package io.murmur.migration.target;
+package io.murmur.migration.cluster;
 
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.EntryVersion;

@@ -1,4 +1,4 @@
-package io.murmur.migration.target;
+package io.murmur.migration.cluster;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.data.MigrationException;
