@@ -177,7 +177,9 @@ final class ShardReceiver implements AutoCloseable {
                 }
             } catch (IOException | RuntimeException e) {
                 failure = e instanceof IOException known ? known : new IOException("replication failed: " + e, e);
-                Uninterruptibles.awaitUninterruptibly(closed, log == null ? SNAPSHOT_RETRY_DELAY : RETRY_DELAY);
+                if (Uninterruptibles.awaitUninterruptibly(closed, log == null ? SNAPSHOT_RETRY_DELAY : RETRY_DELAY)) {
+                    return;
+                }
             }
         }
     }

@@ -299,7 +299,7 @@ final class StreamApplier {
             List<Change> sent,
             Committed committed)
             throws IOException {
-        Map<Change, String> errors = new IdentityHashMap<>();
+        IdentityHashMap<Change, String> errors = new IdentityHashMap<>();
         committed.errors().forEach((index, error) -> errors.put(sent.get(index), error));
         boolean hasFailed = false;
         for (Change change : changes) {
