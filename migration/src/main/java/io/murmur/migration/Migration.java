@@ -109,6 +109,9 @@ public final class Migration {
     private KeyFilter begin(StateFolder state) throws IOException, InterruptedException {
         String targetName = "cache '" + target.cache(0) + "' of cluster " + cluster.id();
         Start start = state.plan(settings, targetName);
+        if (start != Start.FIRST) {
+            source.recordNodesIn(state.clusterNodesFile());
+        }
         Path temp = state.create(Subfolder.TEMP);
         new OverwriteGuard(
                         settings,
@@ -122,6 +125,7 @@ public final class Migration {
             deleteSkipped(state.filter(), temp);
         }
         KeyFilter filter = state.begin(settings, targetName, start);
+        source.recordNodesIn(state.clusterNodesFile());
         output.println((start == Start.RESUME ? "resuming" : "starting") + " the migration " + direction()
                 + "; its state is in " + settings.stateFolder());
         return filter;

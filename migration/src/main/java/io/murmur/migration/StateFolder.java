@@ -169,6 +169,9 @@ final class StateFolder implements AutoCloseable {
                 delete(subfolder);
             }
         }
+        if (start == Start.FIRST) {
+            Files.deleteIfExists(clusterNodesFile());
+        }
         state.keySet().removeIf(name -> name.toString().startsWith("skip-"));
         keys.forEach(pattern -> state.setProperty(SKIPPED_KEYS + pattern, "true"));
         databases.forEach(number -> state.setProperty(SKIPPED_DATABASE + number, "true"));
@@ -179,6 +182,11 @@ final class StateFolder implements AutoCloseable {
         }
         record(settings.isReverse() ? Stage.REVERSE : Stage.FORWARD);
         return filter();
+    }
+
+    /** Returns the file for the addresses of a Redis Cluster's nodes. */
+    Path clusterNodesFile() {
+        return folder.resolve("cluster-nodes");
     }
 
     /** Returns the filter of the last command. */

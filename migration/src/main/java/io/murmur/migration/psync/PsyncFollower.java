@@ -203,10 +203,12 @@ public final class PsyncFollower implements Follower {
     private void followTopology(SyncState state) throws IOException {
         List<Shard> shards = source.shards();
         List<Shard> added = new ArrayList<>(shards);
-        for (ShardStream stream : state.streams()) {
-            if (stream.receiver().locate(shards)) {
-                added.remove(stream.receiver().shard());
-            } else {
+        // Two streams lead to one shard after a master has become a replica. The one with more slots stays.
+        List<ShardStream> streams = new ArrayList<>(state.streams());
+        streams.sort(Comparator.comparingInt(stream -> -stream.slots().cardinality()));
+        for (ShardStream stream : streams) {
+            if (!stream.receiver().locate(shards)
+                    || !added.removeIf(shard -> shard.master().equals(stream.master()))) {
                 state.removeStream(stream);
             }
         }

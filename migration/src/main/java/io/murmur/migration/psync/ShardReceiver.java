@@ -120,8 +120,10 @@ final class ShardReceiver implements AutoCloseable {
         Shard known = shard;
         Shard current = shards.stream()
                 .filter(other -> !Collections.disjoint(other.nodeIds(), known.nodeIds()))
-                // A replica may have moved to another shard.
-                .max(Comparator.comparing(other -> other.master().equals(known.master())))
+                // During a failover, the old master is briefly a shard without slots.
+                .max(Comparator.comparing((Shard other) -> other.slots().intersects(known.slots()))
+                        // A replica may have moved to another shard.
+                        .thenComparing(other -> other.master().equals(known.master())))
                 .orElse(null);
         if (current == null) {
             return false;

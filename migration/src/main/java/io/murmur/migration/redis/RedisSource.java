@@ -4,8 +4,11 @@ import static io.murmur.migration.redis.RedisConnection.fields;
 import static io.murmur.migration.redis.RedisConnection.text;
 
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.StateFiles;
 import io.murmur.model.Slots;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -15,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
 
@@ -33,6 +37,10 @@ public final class RedisSource implements AutoCloseable {
     private final List<HostAndPort> seeds;
 
     private @Nullable Boolean isCluster;
+    private @Nullable Path nodesFile;
+
+    /** The addresses in {@link #nodesFile}. */
+    private Set<HostAndPort> recordedNodes = Set.of();
 
     /** The last usable reply to {@code CLUSTER NODES}, starting with the node that sent it. */
     private List<ClusterNodeLine> clusterNodes = List.of();
@@ -69,6 +77,34 @@ public final class RedisSource implements AutoCloseable {
     /** Opens a connection, which the caller closes. */
     public RedisConnection connect(HostAndPort address) throws IOException {
         return new RedisConnection(address, login);
+    }
+
+    /**
+     * Keeps the addresses of a Cluster's nodes in a file, and uses those that it already has. A later process then finds
+     * the Cluster even if the given node is gone.
+     */
+    public synchronized void recordNodesIn(Path file) throws IOException {
+        nodesFile = file;
+        if (Files.exists(file)) {
+            recordedNodes =
+                    Files.readAllLines(file).stream().map(HostAndPort::from).collect(Collectors.toSet());
+            isCluster = true;
+        }
+    }
+
+    private void recordNodes() throws IOException {
+        Set<HostAndPort> live = new HashSet<>(liveNodes());
+        if (nodesFile != null && !live.equals(recordedNodes)) {
+            StateFiles.replace(nodesFile, live.stream().map(HostAndPort::toString).collect(Collectors.joining("\n")));
+            recordedNodes = live;
+        }
+    }
+
+    private List<HostAndPort> liveNodes() {
+        return clusterNodes.stream()
+                .filter(ClusterNodeLine::isLive)
+                .map(ClusterNodeLine::address)
+                .toList();
     }
 
     /** Returns whether the source is a Cluster. Only the first call asks the server. */
@@ -146,12 +182,9 @@ public final class RedisSource implements AutoCloseable {
 
     /** Asks the node that replied last time, so that the answers do not alternate while nodes disagree. */
     private List<Shard> clusterShards() throws IOException {
-        Set<HostAndPort> candidates = new LinkedHashSet<>();
-        clusterNodes.stream()
-                .filter(ClusterNodeLine::isLive)
-                .map(ClusterNodeLine::address)
-                .forEach(candidates::add);
+        Set<HostAndPort> candidates = new LinkedHashSet<>(liveNodes());
         candidates.addAll(seeds);
+        candidates.addAll(recordedNodes);
         List<IOException> failures = new ArrayList<>();
         for (HostAndPort candidate : candidates) {
             try {
@@ -163,6 +196,7 @@ public final class RedisSource implements AutoCloseable {
                 }
                 List<Shard> shards = toShards(nodes);
                 clusterNodes = nodes;
+                recordNodes();
                 return shards;
             } catch (MigrationException e) {
                 throw e;
