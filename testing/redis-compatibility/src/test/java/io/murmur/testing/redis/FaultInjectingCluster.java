@@ -24,7 +24,7 @@ import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** A cluster of three node processes that tests can kill, restart and pause. */
-final class FaultInjectingCluster {
+public final class FaultInjectingCluster {
 
     static final int NODES = 3;
 
@@ -165,7 +165,8 @@ final class FaultInjectingCluster {
         return inodes;
     }
 
-    static void signal(String name, Process process) {
+    /** Sends a signal, such as {@code STOP}, to a process. */
+    public static void signal(String name, Process process) {
         try {
             assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                             .start()

@@ -24,11 +24,11 @@ import java.util.function.BooleanSupplier;
  * Runs the producers and workers of one job queue library, and reads their events. The script {@code queues/run}
  * describes the protocol. Not thread-safe.
  */
-final class JobDriver implements AutoCloseable {
+public final class JobDriver implements AutoCloseable {
 
-    static final String ENQUEUED = "enqueued";
-    static final String STARTED = "started";
-    static final String DONE = "done";
+    public static final String ENQUEUED = "enqueued";
+    public static final String STARTED = "started";
+    public static final String DONE = "done";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int MAX_REPORTED_OUTPUT_CHARS = 4000;
@@ -43,7 +43,7 @@ final class JobDriver implements AutoCloseable {
             Map.of(ENQUEUED, new HashMap<>(), STARTED, new HashMap<>(), DONE, new HashMap<>());
     private final List<Process> processes = new ArrayList<>();
 
-    JobDriver(JobLibrary library, int concurrency, Duration lease) throws IOException {
+    public JobDriver(JobLibrary library, int concurrency, Duration lease) throws IOException {
         this.library = library;
         this.concurrency = concurrency;
         this.lease = lease;
@@ -53,7 +53,7 @@ final class JobDriver implements AutoCloseable {
     }
 
     /** Starts a process that connects to one server, or in Sentinel mode to several. */
-    Process start(String role, List<Endpoint> servers) throws IOException {
+    public Process start(String role, List<Endpoint> servers) throws IOException {
         String script = Path.of("queues", "run").toAbsolutePath().toString();
         // Many interpreters that start together must not take the CPU from the nodes.
         ProcessBuilder builder = new ProcessBuilder("nice", "-n", "5", script, library.driverName(), role)
@@ -71,27 +71,27 @@ final class JobDriver implements AutoCloseable {
     }
 
     /** Asks a producer to enqueue jobs, without waiting for the result. */
-    static void submit(Process producer, Duration delay, List<String> ids) throws IOException {
+    public static void submit(Process producer, Duration delay, List<String> ids) throws IOException {
         producer.outputWriter()
                 .append(delay.toSeconds() + " " + String.join(" ", ids) + "\n")
                 .flush();
     }
 
-    void failOnce(String id) throws IOException {
+    public void failOnce(String id) throws IOException {
         Files.createFile(folder.resolve(id + ".fail"));
     }
 
     /** Keeps a job running until it is {@linkplain #release released}. */
-    void hold(String id) throws IOException {
+    public void hold(String id) throws IOException {
         Files.createFile(folder.resolve(id + ".hold"));
     }
 
-    void release(String id) throws IOException {
+    public void release(String id) throws IOException {
         Files.delete(folder.resolve(id + ".hold"));
     }
 
     /** Returns how often an event has occurred so far, by job. */
-    Map<String, Integer> counts(String event) {
+    public Map<String, Integer> counts(String event) {
         try {
             for (byte next : events.readAllBytes()) {
                 if (next == '\n') {
@@ -109,7 +109,7 @@ final class JobDriver implements AutoCloseable {
         return Objects.requireNonNull(countsByEvent.get(event));
     }
 
-    void await(String event, List<String> ids) throws IOException {
+    public void await(String event, List<String> ids) throws IOException {
         await(ids + " " + event, () -> counts(event).keySet().containsAll(ids));
     }
 

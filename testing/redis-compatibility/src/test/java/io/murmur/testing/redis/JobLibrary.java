@@ -4,7 +4,7 @@ import java.util.Locale;
 import redis.clients.jedis.Jedis;
 
 /** The job queue libraries that have a driver in the directory {@code queues}. */
-enum JobLibrary {
+public enum JobLibrary {
     BULLMQ,
     BULL,
     BEE_QUEUE,

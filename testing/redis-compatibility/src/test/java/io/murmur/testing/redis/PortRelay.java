@@ -4,44 +4,70 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Forwards a free port to a local one, like a NAT gateway. The target sees connections from {@link #HOST}. */
-final class PortRelay implements AutoCloseable {
+public final class PortRelay implements AutoCloseable {
 
     static final String HOST = "127.0.0.2";
 
-    private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getByName(HOST));
+    private final ServerSocket listener;
+    private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+    private int targetPort;
 
     PortRelay(int targetPort) throws IOException {
-        Thread.ofPlatform().daemon().start(() -> accept(targetPort));
+        this(HOST, targetPort);
     }
 
-    int port() {
+    /** Creates a relay that listens on, and connects from, another loopback address than {@link #HOST}. */
+    public PortRelay(String host, int targetPort) throws IOException {
+        this.listener = new ServerSocket(0, 0, InetAddress.getByName(host));
+        this.targetPort = targetPort;
+        Thread.ofPlatform().daemon().start(this::accept);
+    }
+
+    public int port() {
         return listener.getLocalPort();
     }
 
-    String address() {
-        return HOST + ":" + port();
+    /** Closes all connections, and forwards new ones to another port. */
+    public synchronized void redirect(int port) throws IOException {
+        targetPort = port;
+        for (Socket client : clients) {
+            client.close();
+        }
     }
 
-    private void accept(int targetPort) {
+    String address() {
+        return listener.getInetAddress().getHostAddress() + ":" + port();
+    }
+
+    private void accept() {
         try {
             while (true) {
-                Socket client = listener.accept();
-                Thread.ofPlatform().daemon().start(() -> relay(client, targetPort));
+                startRelay(listener.accept());
             }
         } catch (IOException e) {
             // The relay was closed.
         }
     }
 
-    private void relay(Socket client, int targetPort) {
+    private synchronized void startRelay(Socket client) {
+        int port = targetPort;
+        clients.add(client);
+        Thread.ofPlatform().daemon().start(() -> relay(client, port));
+    }
+
+    private void relay(Socket client, int port) {
         try (client;
-                Socket target = new Socket("127.0.0.1", targetPort, listener.getInetAddress(), 0)) {
+                Socket target = new Socket("127.0.0.1", port, listener.getInetAddress(), 0)) {
             Thread.ofPlatform().daemon().start(() -> copy(client, target));
             copy(target, client);
         } catch (IOException e) {
             // The target is down, which the client sees as a closed connection.
+        } finally {
+            clients.remove(client);
         }
     }
 

@@ -27,7 +27,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Generates seeded random commands from {@code commands.grammar}, which explains its own syntax. */
-final class CommandGenerator {
+public final class CommandGenerator {
+
+    /** The function library that the commands call. */
+    public static final String LIBRARY = """
+            #!lua name=differential
+            redis.register_function('unpack', function(keys, args) return redis.call(unpack(args)) end)
+            redis.register_function{function_name = 'unpack_ro', flags = {'no-writes'},
+              callback = function(keys, args) return redis.pcall(unpack(args)) end}
+            """;
 
     private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|[\\[\\]()|]|[^\\s\\[\\]()|]+");
     private static final int MAX_TTL_DAYS = 9000;
@@ -39,7 +47,7 @@ final class CommandGenerator {
     private final Random random;
     private int ttls;
 
-    CommandGenerator(long seed, String... grammars) throws IOException {
+    public CommandGenerator(long seed, String... grammars) throws IOException {
         random = new Random(seed);
         for (String grammar : grammars) {
             load(grammar);
@@ -172,7 +180,7 @@ final class CommandGenerator {
     }
 
     /** Returns a step on the keys of one lane. */
-    Step next(int lane) {
+    public Step next(int lane) {
         return switch (random.nextInt(25)) {
             case 0 -> new Step(lane, commands("<malformed>", lane), true);
             case 1 -> new Step(lane, List.of(corrupt(commands("<command>", lane).getFirst(), lane)), true);
@@ -181,7 +189,7 @@ final class CommandGenerator {
     }
 
     /** Returns a step from one rule of the grammar. */
-    Step step(String rule, int lane) {
+    public Step step(String rule, int lane) {
         return new Step(lane, commands(rule, lane), false);
     }
 

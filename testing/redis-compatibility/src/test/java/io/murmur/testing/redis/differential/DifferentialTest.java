@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.primitives.Ints;
 import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.RedisRelease;
 import io.murmur.testing.redis.differential.ServerDriver.Outcome;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
@@ -38,13 +39,6 @@ class DifferentialTest {
 
     /** {@code OBJECT} reports internals, and {@code CLUSTERSCAN} needs a Valkey in cluster mode. */
     private static final Set<String> EXCLUDED = Set.of("OBJECT", "CLUSTERSCAN");
-
-    private static final String LIBRARY = """
-            #!lua name=differential
-            redis.register_function('unpack', function(keys, args) return redis.call(unpack(args)) end)
-            redis.register_function{function_name = 'unpack_ro', flags = {'no-writes'},
-              callback = function(keys, args) return redis.pcall(unpack(args)) end}
-            """;
 
     private final Map<String, String> lastState = new HashMap<>();
     private final Set<String> succeeded = new TreeSet<>();
@@ -86,28 +80,24 @@ class DifferentialTest {
         }
     }
 
-    private static OriginalRedis start(String name, String version, Path folder) throws IOException {
-        Path executable = Path.of(System.getenv("HOME"), ".cache/murmur", name + "-" + version, "bin", name);
-        assertThat(executable)
-                .as("run testing/redis-compatibility/install-servers first")
-                .isExecutable();
+    private static OriginalRedis start(RedisRelease release, Path folder) throws IOException {
         // A high timer frequency makes blocking commands time out promptly. The size limit is Murmur's for LCS.
         return OriginalRedis.start(
-                executable, folder, "--hz", "500", "--locale-collate", "C", "--proto-max-bulk-len", "32mb");
+                release.server(), folder, "--hz", "500", "--locale-collate", "C", "--proto-max-bulk-len", "32mb");
     }
 
     /** Runs the steps, and returns the comparable commands that never succeeded. */
     private Set<String> compare(Path folder, CommandGenerator generator, int steps) throws IOException {
         Normalizer normalizer = new Normalizer();
-        try (OriginalRedis redisServer = start("redis-server", "8.8.0", folder);
-                OriginalRedis valkeyServer = start("valkey-server", "9.1.0", folder);
+        try (OriginalRedis redisServer = start(RedisRelease.REDIS_8_8, folder);
+                OriginalRedis valkeyServer = start(RedisRelease.VALKEY_9_1, folder);
                 EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("resp.enabled", "true", "shards", "3"));
                 ServerDriver murmur = new ServerDriver(node.redisPort(), normalizer);
                 ServerDriver redis = new ServerDriver(redisServer.port(), normalizer);
                 ServerDriver valkey = new ServerDriver(valkeyServer.port(), normalizer)) {
             List<ServerDriver> servers = List.of(murmur, redis, valkey);
             for (ServerDriver server : servers) {
-                server.call("FUNCTION", "LOAD", LIBRARY);
+                server.call("FUNCTION", "LOAD", CommandGenerator.LIBRARY);
             }
             for (int round = 0; round * LANES < steps; round++) {
                 run(servers, IntStream.range(0, LANES).mapToObj(generator::next).toList());

@@ -8,10 +8,10 @@ import java.util.List;
  * @param lane the number of the independent sequence; it is part of each key and selects the connection
  * @param isMalformed whether an argument is meant to be invalid
  */
-record Step(int lane, List<List<String>> commands, boolean isMalformed) {
+public record Step(int lane, List<List<String>> commands, boolean isMalformed) {
 
     /** Returns the distinct keys that the commands name. */
-    List<String> keys() {
+    public List<String> keys() {
         return commands.stream()
                 .flatMap(List::stream)
                 .filter(word -> word.startsWith("{") && !word.contains("*"))

@@ -1,4 +1,4 @@
-/** Runs {@code murmur migrate} as a process between real Redis or Valkey servers and Murmur, under writes and faults. */
+/** Tests migrations and exports between real Redis or Valkey servers and Murmur. See the README of this module. */
 @NullMarked
 package io.murmur.testing.redis.migration;
 
