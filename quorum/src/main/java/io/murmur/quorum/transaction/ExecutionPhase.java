@@ -326,6 +326,11 @@ final class ExecutionPhase {
         }
 
         @Override
+        public boolean hasUncommittedChange(Key key) {
+            return changes.containsKey(key);
+        }
+
+        @Override
         public boolean hasTags(Key key) {
             return TagEnvelope.isEnvelope(Cell.visible(stored(key), wallMillis));
         }

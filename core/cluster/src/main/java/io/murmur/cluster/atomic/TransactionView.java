@@ -28,6 +28,12 @@ public interface TransactionView {
      */
     void put(Key key, Cell cell);
 
+    /**
+     * Returns whether an earlier request of the same transaction has changed a key. {@link #get} then returns a
+     * temporary version, which may be higher than the version that the transaction commits.
+     */
+    boolean hasUncommittedChange(Key key);
+
     /** Returns whether a key that this run has {@linkplain #get read} had tags before the run. */
     boolean hasTags(Key key);
 

@@ -389,7 +389,8 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
         private CompletableFuture<Object> runOnce(TransactionView view) {
             startRun(isSlow ? AtomicExecutor.UNLIMITED : AtomicExecutor.MAX_ELEMENTS_ON_LOOP);
-            TransactionRun run = new TransactionRun(key -> read(view, key), view.wallMillis(), isSlow);
+            TransactionRun run = new TransactionRun(
+                    key -> read(view, key), key -> !view.hasUncommittedChange(key), view.wallMillis(), isSlow);
             try {
                 return commit(view, run, task.run(run));
             } catch (RuntimeException e) {

@@ -14,6 +14,7 @@ record OneKeyTask<R>(Key key, TransactionRun.Task<R> task) implements UpdateFunc
                     requireOwnKey(used);
                     return current;
                 },
+                used -> false,
                 wallMillis,
                 false);
         R result = task.run(run);

@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class TransactionRun {
     private static final Usage UNUSED = new Usage(null, null, true);
 
     private final Function<Key, Cell> reader;
+    private final Predicate<Key> isCommitted;
     private final long wallMillis;
     private final boolean isOnWorker;
     private final Map<Key, Usage> used = new LinkedHashMap<>();
@@ -51,9 +54,11 @@ public final class TransactionRun {
      * Starts a run.
      *
      * @param reader returns the {@linkplain Cell#valueOrTombstone value or tombstone} of a key before this run
+     * @param isCommitted tests whether the reader's cell is certain not to come from an earlier request of the batch
      */
-    public TransactionRun(Function<Key, Cell> reader, long wallMillis, boolean isOnWorker) {
+    public TransactionRun(Function<Key, Cell> reader, Predicate<Key> isCommitted, long wallMillis, boolean isOnWorker) {
         this.reader = reader;
+        this.isCommitted = isCommitted;
         this.wallMillis = wallMillis;
         this.isOnWorker = isOnWorker;
     }
@@ -89,6 +94,14 @@ public final class TransactionRun {
     @Nullable
     Cell read(Key key) {
         return used.getOrDefault(key, UNUSED).read;
+    }
+
+    /**
+     * Returns the version of a key's value, or null if this run or its batch may have written the value. Every later
+     * change has a higher version. Call it only during the run.
+     */
+    public @Nullable Version committedVersion(Key key) {
+        return written(key) == null && isCommitted.test(key) ? original(key).version() : null;
     }
 
     /** Returns the cell that this run has written to a key, or null if there is none. */

@@ -11,6 +11,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
@@ -18,9 +19,11 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.TrackingState;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +51,7 @@ final class StagedCall<R>
 
     private final ClusterKeyspace keyspace;
     private final CommandCall call;
+    private final boolean isTracking;
     private final AtomicExecutor operation;
     private final List<Key> declaredKeys;
     private final Keyspace.TransactionBody<R> work;
@@ -64,6 +68,7 @@ final class StagedCall<R>
     StagedCall(ClusterKeyspace keyspace, CommandCall call, List<Key> declaredKeys, Keyspace.TransactionBody<R> work) {
         this.keyspace = keyspace;
         this.call = call;
+        this.isTracking = call.session().tracking().options() != null;
         this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
         this.declaredKeys = declaredKeys;
@@ -94,10 +99,11 @@ final class StagedCall<R>
             if (!new HashSet<>(declaredKeys).containsAll(run.keys())) {
                 work.onUndeclaredKey();
             }
+            Map<Key, Version> versions = committedVersions(run);
             return new Outcome<>(run.writtenKeys(), callback -> {
                 staged.afterCommit().forEach(Runnable::run);
                 if (call.session().tracking().options() != null) {
-                    run.keys().forEach(key -> recordForTracking(run, key, staged.liveCell(key)));
+                    run.keys().forEach(key -> recordForTracking(key, versions.get(key), staged.liveCell(key)));
                 }
                 callback.accept(result);
             });
@@ -111,14 +117,26 @@ final class StagedCall<R>
         }
     }
 
-    /**
-     * Records the version and the expiry of a key that a committed run has used. A run with one key may be part of a
-     * Paxos batch, whose intermediate values all have the version of the last one, so its version is unknown.
-     */
-    private void recordForTracking(TransactionRun run, Key key, Cell.@Nullable Live cell) {
+    /** Returns the versions that are known of the values that a run has read, if the client tracks keys. */
+    private Map<Key, Version> committedVersions(TransactionRun run) {
+        if (!isTracking) {
+            return Map.of();
+        }
+        Map<Key, Version> versions = new HashMap<>();
+        for (Key key : List.copyOf(run.keys())) {
+            Version version = run.committedVersion(key);
+            if (version != null) {
+                versions.put(key, version);
+            }
+        }
+        return versions;
+    }
+
+    /** Records the expiry of a key that a committed run has used, and its version unless that is unknown. */
+    private void recordForTracking(Key key, @Nullable Version version, Cell.@Nullable Live cell) {
         TrackingState tracking = call.session().tracking();
-        if (run.keys().size() > 1 && run.written(key) == null) {
-            tracking.readVersion(key, run.get(key).version(), cell);
+        if (version != null) {
+            tracking.readVersion(key, version, cell);
         } else {
             tracking.forget(key);
             tracking.expires(key, cell);

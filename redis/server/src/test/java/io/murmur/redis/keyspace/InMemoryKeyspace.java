@@ -276,7 +276,7 @@ public final class InMemoryKeyspace implements Keyspace {
     private <R> R commit(
             Set<Key> locked, TransactionBody<R> work, Environment environment, long seed, boolean isOnWorker) {
         TransactionRun run = new TransactionRun(
-                key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), wallMillis, isOnWorker);
+                key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), key -> true, wallMillis, isOnWorker);
         StagedKeyspace staged =
                 new StagedKeyspace(run, environment, wallMillis, seed, new KeyspaceNotifier(message -> {}));
         R result;
