@@ -22,6 +22,9 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
     /** The value of an eviction tombstone. */
     public static final TypedValue EVICTED = new TypedValue(Kind.EVICTED, new byte[0]);
 
+    /** The position in a root of the unique part of its collection id, after the total size and the slot. */
+    private static final int ROOT_ID_OFFSET = Long.BYTES + Short.BYTES;
+
     /** The kind of a value, with its code in messages and files. */
     public enum Kind {
         /** Bytes that an application chose. */
@@ -144,6 +147,23 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
     /** Returns the size in bytes, including the pages that this value refers to if it is a root. */
     public long totalBytes() {
         return isPaged() && bytes.length >= Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : bytes.length;
+    }
+
+    /**
+     * Returns this root with a collection id in the same slot, which is a hash of its present id and a version. The
+     * root must have all its pages inline.
+     */
+    public TypedValue withCollectionIdFor(Version version) {
+        ByteBuffer name = ByteBuffer.allocate(5 * Long.BYTES)
+                .put(bytes, ROOT_ID_OFFSET, 2 * Long.BYTES)
+                .putLong(version.timestamp())
+                .putLong(version.node().high())
+                .putLong(version.node().low());
+        UUID id = UUID.nameUUIDFromBytes(name.array());
+        return withBytes(ByteBuffer.wrap(bytes.clone())
+                .putLong(ROOT_ID_OFFSET, id.getMostSignificantBits())
+                .putLong(ROOT_ID_OFFSET + Long.BYTES, id.getLeastSignificantBits())
+                .array());
     }
 
     /** Returns whether this value's bytes are a string, which is not the case for a {@link Kind#PAGED_STRING}. */

@@ -43,11 +43,15 @@ record WriteCall(
         Cell of(Version version);
     }
 
-    /** The content of a put. */
+    /**
+     * The content of a put. A root becomes a different collection with each version: before a restamp, another client
+     * may already have renamed the collection, or changed it so that its pages are deleted.
+     */
     record Value(TypedValue value, long expiresAtMillis) implements Content {
         @Override
         public Cell of(Version version) {
-            return new Cell.Live(version, expiresAtMillis, value);
+            return new Cell.Live(
+                    version, expiresAtMillis, value.isPaged() ? value.withCollectionIdFor(version) : value);
         }
     }
 

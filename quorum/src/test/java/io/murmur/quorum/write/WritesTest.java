@@ -19,10 +19,12 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the coordinator's side of writes. */
@@ -193,6 +195,40 @@ class WritesTest {
         bench.acknowledge(THIRD);
         assertThat(bench.result(Written.class).version()).isEqualTo(again.cell().version());
         assertThat(bench.shard.statistics().get(QuorumCounter.RESTAMPS)).isEqualTo(1);
+    }
+
+    /** The first round's root may have been renamed, and two keys must never share their pages. */
+    @Test
+    void restampedRootIsAnotherCollection() {
+        bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
+        putRoot(bench, ShardTestBench.version(WALL_MILLIS, THIRD));
+        Cell.Live first = (Cell.Live) bench.lastTo(SECOND, Write.class).cell();
+
+        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
+
+        Cell.Live second = (Cell.Live) bench.lastTo(SECOND, Write.class).cell();
+        assertThat(second.version()).isGreaterThan(first.version());
+        assertThat(second.value()).isNotEqualTo(first.value());
+
+        ShardTestBench other = new ShardTestBench();
+        other.storage.isSlow = true;
+        putRoot(other, first.version());
+        assertThat(other.lastTo(SECOND, Write.class).cell()).as("a retry").isEqualTo(first);
+        long id = other.lastTo(SECOND, Write.class).id();
+        other.receive(SECOND, new PeerReply.DuplicateWrite(id, 1, second.version()));
+        other.receive(THIRD, new PeerReply.DuplicateWrite(id, 1, second.version()));
+        assertThat(other.lastTo(SECOND, Write.class).cell()).isEqualTo(second);
+    }
+
+    private static void putRoot(ShardTestBench bench, Version version) {
+        TypedValue root = new TypedValue(TypedValue.Kind.STREAM, new byte[10_000]);
+        bench.submit(new ClientRequest.BulkPut(
+                1,
+                1,
+                bench.inFiveSeconds(),
+                List.of(new ClientRequest.BulkEntry(KEY, root, Cell.NEVER)),
+                Consistency.QUORUM,
+                new IdempotencyKey(version, bench.nanos(), false)));
     }
 
     @Test
