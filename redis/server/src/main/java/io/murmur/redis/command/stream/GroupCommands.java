@@ -86,8 +86,9 @@ final class GroupCommands {
 
     void deleteConsumer(CommandCall call) {
         CommandRequest request = call.request();
+        byte[] name = StreamArguments.name(request, 4);
         updateExisting(
-                call, stream -> Reply.number(groupOfSubcommand(stream, request).deleteConsumer(request.argument(4))));
+                call, stream -> Reply.number(groupOfSubcommand(stream, request).deleteConsumer(name)));
     }
 
     private void updateExisting(CommandCall call, Function<EntryStream, Reply> change) {

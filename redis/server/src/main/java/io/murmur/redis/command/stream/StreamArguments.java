@@ -71,7 +71,7 @@ final class StreamArguments {
         return excluded.previous();
     }
 
-    /** Returns the name of a group or consumer that the command may create. */
+    /** Returns the name of a group or consumer that the command may create or delete. */
     static byte[] name(CommandRequest request, int index) {
         byte[] name = request.argument(index);
         check(

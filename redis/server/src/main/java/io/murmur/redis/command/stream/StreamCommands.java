@@ -32,7 +32,7 @@ public final class StreamCommands implements CommandGroup {
         this.deletions = new DeleteCommands(streams);
         this.reads = new ReadCommands(keyspace, streams, waiters, clusterVersion);
         this.groups = new GroupCommands(streams);
-        this.pending = new PendingCommands(streams);
+        this.pending = new PendingCommands(streams, clusterVersion);
         this.claims = new ClaimCommands(streams);
         this.info = new InfoCommands(streams);
     }

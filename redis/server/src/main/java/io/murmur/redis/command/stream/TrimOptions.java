@@ -89,7 +89,10 @@ final class TrimOptions {
         // As in Redis, only the default policy is restricted to whole blocks.
         long limited = isApproximate ? Math.min(exact, limit) : exact;
         if (policy == ReferencePolicy.ACKED) {
-            return stream.removeOldestUnreferenced(limited, isByLength ? stream.length() : exact);
+            long end = isByLength ? stream.length() : exact;
+            // A small limit must not let a few pending entries stop all trimming.
+            long maxExamined = isApproximate ? Math.max(limit, DEFAULT_LIMIT) : Long.MAX_VALUE;
+            return stream.removeOldestUnreferenced(limited, Math.min(end, maxExamined));
         }
         if (policy == ReferencePolicy.DELREF) {
             stream.removeOldestWithReferences(limited);

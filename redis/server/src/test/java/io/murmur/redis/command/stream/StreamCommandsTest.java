@@ -88,10 +88,33 @@ class StreamCommandsTest {
     }
 
     @Test
-    void claimOptionNeedsFinalizedUpgrade() {
+    void claimOptionAndXnackNeedFinalizedUpgrade() {
         fill(1);
         commands.clusterVersion = ClusterVersion.V4;
         assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 0 STREAMS s >")).contains("murmur upgrade finalize");
+        assertThat(commands.execute("XNACK s g FAIL IDS 1 1 FORCE")).contains("murmur upgrade finalize");
+    }
+
+    @Test
+    void approximateTrimmingSkipsLimitedNumberOfPendingEntries() {
+        Transcript withLargePages = new Transcript();
+        withLargePages.commands.execute("XGROUP CREATE s g 0 MKSTREAM");
+        for (int i = 1; i <= 10_001; i++) {
+            withLargePages.commands.execute("XADD s " + i + " n 1");
+        }
+        withLargePages.commands.execute("XREADGROUP GROUP g a STREAMS s >");
+        withLargePages.check("""
+                > XACK s g 10001
+                1
+                > XTRIM s MAXLEN ~ 0 ACKED
+                0
+                > XACK s g 10000
+                1
+                > XTRIM s MAXLEN ~ 0 LIMIT 1 ACKED
+                1
+                > XTRIM s MAXLEN 0 ACKED
+                1
+                """);
     }
 
     @Test
@@ -105,6 +128,8 @@ class StreamCommandsTest {
                 > XINFO CONSUMERS s g
                 []
                 > XGROUP CREATECONSUMER s g murmur:released
+                (error) ERR the name 'murmur:released' is reserved; use another name
+                > XGROUP DELCONSUMER s g murmur:released
                 (error) ERR the name 'murmur:released' is reserved; use another name
                 """);
         assertThat(commands.execute("XINFO STREAM s FULL")).contains("\"nacked-count\", 1");
