@@ -128,6 +128,7 @@ class BulkLoadTest {
         load(client, List.of(state("{a}1", hash, Cell.NEVER), state("{a}2", hash, Cell.NEVER)));
         assertThat(root(client, "{a}1").inlineBytes()).isPositive();
         assertThat(root(client, "{a}1").id()).isNotEqualTo(root(client, "{a}2").id());
+        assertThat(root(client, "{a}1").id().slot()).isEqualTo(Key.of("default", "a").slot());
         String content = redis.run("HGETALL {a}2");
 
         redis.run("HSET {a}1 new value");
@@ -163,13 +164,17 @@ class BulkLoadTest {
     }
 
     @Test
-    void nodeRejectsRootThatLacksPagesOrBelongsToAnotherSlot() throws Exception {
+    void nodeRejectsRootThatIsIncompleteOrDamagedOrBelongsToAnotherSlot() throws Exception {
         load(client, List.of(state("hash", hash(100, Cell.NEVER), Cell.NEVER)));
         StoredRoot root = root(client, "hash");
         Cache<String, String> cache = TestCluster.strings(client);
         BulkOperations bulk = new BulkOperations(((InternalCache<String, String>) cache.async()).requests());
+        byte[] damaged = root.value().bytes().clone();
+        damaged[damaged.length - 1] ^= 1;
 
         for (BulkEntry entry : List.of(
+                new BulkEntry(Key.of("default", "{hash}copy"), root.value().withBytes(damaged), Cell.NEVER),
+                new BulkEntry(Key.of("default", "{hash}copy"), root.withPageNumbersAbove(0), Cell.NEVER),
                 new BulkEntry(Key.of("default", "{hash}copy"), root.without(name -> true), Cell.NEVER),
                 new BulkEntry(Key.of("default", "other"), root.value(), Cell.NEVER),
                 new BulkEntry(Key.of("default", "other"), root.value().withBytes(new byte[40]), Cell.NEVER))) {

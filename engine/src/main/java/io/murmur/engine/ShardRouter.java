@@ -190,7 +190,8 @@ final class ShardRouter {
         for (ClientRequest.BulkEntry entry : all.entries()) {
             if (entry.value().isPaged() && !isValidRoot(entry)) {
                 Failure failure = new Failure.BadRequest("the root of '" + entry.key()
-                        + "' must have all its pages inline, and an id in the slot of its key; upload it instead");
+                        + "' must have all its pages inline and undamaged, and an id in the slot of its key;"
+                        + " upload it instead");
                 reply.accept(new ClientReply.One(all.id(), 0, new ClientReply.Failed(failure)));
                 return;
             }

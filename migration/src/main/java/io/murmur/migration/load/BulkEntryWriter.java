@@ -1,6 +1,5 @@
 package io.murmur.migration.load;
 
-import io.murmur.client.CacheDescription;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
@@ -17,8 +16,10 @@ import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.PageWalk;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
@@ -121,27 +122,30 @@ public final class BulkEntryWriter {
         }
     }
 
-    /** Creates a writer that uses the write level of each cache. */
+    /** Creates a writer that writes at QUORUM, or at a cache's own level if that needs a majority of all replicas. */
     public BulkEntryWriter(MurmurClient client, RejectionHandler onRejected) {
         this.client = client;
         this.onRejected = onRejected;
     }
 
-    /** Writes to a cache at QUORUM, unless its own write level needs at least a majority of all replicas. */
-    void useAtLeastQuorum(String cache, CacheDescription settings) {
-        ConsistencyLevel level = settings.writeConsistency();
-        long regions = cache(cache).ring().members().stream()
-                .map(Member::region)
-                .distinct()
-                .count();
-        boolean isMajority = level.equals(ConsistencyLevel.ALL)
-                || level.equals(ConsistencyLevel.EACH_QUORUM)
-                || Consistency.fixedReplicas(Consistency.parse(level.toString())) > regions * settings.replicas() / 2;
-        quorumOptions.put(cache, LONG_TIMEOUT.consistency(isMajority ? level : ConsistencyLevel.QUORUM));
+    private RequestOptions options(String cache) {
+        return quorumOptions.computeIfAbsent(
+                cache, name -> LONG_TIMEOUT.consistency(level(cache(name).ring(), name)));
     }
 
-    private RequestOptions options(String cache) {
-        return quorumOptions.getOrDefault(cache, LONG_TIMEOUT);
+    static ConsistencyLevel level(Ring ring, String cache) {
+        // The ring may lack a new database, which has the settings of its parent.
+        CacheSettings settings = ring.caches()
+                .getOrDefault(cache, ring.caches().get(Database.of(cache).parent()));
+        if (settings == null) {
+            return ConsistencyLevel.QUORUM;
+        }
+        Consistency level = settings.writeLevel();
+        long regions = ring.members().stream().map(Member::region).distinct().count();
+        boolean isMajority = level.equals(Consistency.ALL)
+                || level.equals(Consistency.EACH_QUORUM)
+                || Consistency.fixedReplicas(level) > regions * settings.replicas() / 2;
+        return isMajority ? ConsistencyLevel.parse(level.toString()) : ConsistencyLevel.QUORUM;
     }
 
     /**

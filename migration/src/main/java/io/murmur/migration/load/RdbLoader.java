@@ -1,6 +1,5 @@
 package io.murmur.migration.load;
 
-import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -15,9 +14,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ public final class RdbLoader {
 
     private final MurmurClient client;
     private final Path tempFolder;
-    private final Map<String, CacheDescription> knownCaches = new HashMap<>();
+    private final Set<String> knownCaches = new HashSet<>();
 
     /** Selects the keys to load, and receives the contents of the file. Called on the loading thread. */
     public interface Listener {
@@ -116,7 +117,7 @@ public final class RdbLoader {
                     if (selected != null && !selected.equals(cache)) {
                         cache = selected;
                         databases.put(cache, entry.database());
-                        writer.useAtLeastQuorum(cache, describe(cache));
+                        requireCache(cache);
                     }
                     return selected != null;
                 }
@@ -167,7 +168,7 @@ public final class RdbLoader {
             for (KeyState state : states) {
                 String cache = caches.apply(state.key().database());
                 if (databases.put(cache, state.key().database()) == null) {
-                    writer.useAtLeastQuorum(cache, describe(cache));
+                    requireCache(cache);
                 }
                 RedisValue value = state.value();
                 if (value == null) {
@@ -187,25 +188,24 @@ public final class RdbLoader {
         return new RdbFile(new BufferedInputStream(rdb, BUFFER_BYTES), MAX_VALUE_BYTES, PART_BYTES);
     }
 
-    /** Returns the settings of a cache, and first creates it if it is a missing database. */
-    private CacheDescription describe(String cache) throws IOException {
-        CacheDescription description = knownCaches.get(cache);
-        if (description != null) {
-            return description;
+    /** Checks that a cache exists, and first creates it if it is a missing database. */
+    private void requireCache(String cache) throws IOException {
+        if (knownCaches.contains(cache)) {
+            return;
         }
         Database database = Database.of(cache);
         try {
             if (database.index() > 0) {
                 client.createCacheIfAbsent(cache, CacheOptions.defaults());
             }
-            // A node may not know a new database yet, which has the settings of its parent.
-            description = client.describeCache(cache)
-                    .or(() -> client.describeCache(database.parent()))
-                    .orElseThrow(() -> new IOException("there is no cache '" + cache + "'"));
+            // A node may not know a new database yet.
+            if (client.describeCache(cache).isEmpty()
+                    && client.describeCache(database.parent()).isEmpty()) {
+                throw new IOException("there is no cache '" + cache + "'");
+            }
         } catch (MurmurException e) {
             throw MurmurFailures.toIoException(e);
         }
-        knownCaches.put(cache, description);
-        return description;
+        knownCaches.add(cache);
     }
 }

@@ -271,9 +271,19 @@ public final class StoredRoot {
         return in.references();
     }
 
-    /** Returns whether this is the root of a collection that needs no stored page and has no {@link #fallback}. */
+    /**
+     * Returns whether this is the root of a collection that needs no stored page and has no {@link #fallback}, and
+     * whose inline pages have valid numbers and checksums.
+     */
     public boolean isSelfContained() {
-        return kind != Kind.PAGED_STRING && fallbackOffset == value.length && walk().isDone();
+        return kind != Kind.PAGED_STRING
+                && fallbackOffset == value.length
+                && inlinePages().stream().allMatch(this::isValid)
+                && walk().isDone();
+    }
+
+    private boolean isValid(Page page) {
+        return page.name().number() < nextPageNumber && page.name().matches(page.content());
     }
 
     /** Starts a traversal of the reachable pages that are not inline. */
