@@ -6,6 +6,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
@@ -49,6 +50,7 @@ final class CasBatch {
     private List<TagGeneration> validTags = List.of();
     private boolean isSpeculative;
     private boolean isChanged;
+    private boolean hasReads;
 
     private @Nullable TransactionLock lock;
 
@@ -76,7 +78,9 @@ final class CasBatch {
     void findAlreadyApplied(InDoubtProposals.Resolution doubts, PrepareResponses promised, Failure unknown) {
         switch (doubts) {
             case InDoubtProposals.Resolution.NotDone ignored -> {}
-            case InDoubtProposals.Resolution.Done done -> alreadyApplied.addAll(done.applied());
+            // A read runs again, because it will be reported with this batch's version.
+            case InDoubtProposals.Resolution.Done done ->
+                done.applied().stream().filter(it -> !it.call().isRead()).forEach(alreadyApplied::add);
             case InDoubtProposals.Resolution.Unknown forgotten ->
                 forgotten.calls().forEach(call -> queue.fail(call, unknown));
         }
@@ -153,6 +157,12 @@ final class CasBatch {
                 break;
             }
         }
+        if (hasReads && isChanged) {
+            // A client-side cache would take an earlier value for the last one, and ignore its invalidation.
+            Cell last = Cell.valueOrTombstone(state, wallMillis);
+            applied.replaceAll(it ->
+                    it.call().isRead() ? it.call().apply(last, false, wallMillis, nowNanos, context.times()) : it);
+        }
     }
 
     /** Adds the operation's id to {@code operationIds}, and returns whether the id is new or the operation has none. */
@@ -176,6 +186,10 @@ final class CasBatch {
             }
             return !isSpeculative;
         }
+        if (hasReads && operation.step() instanceof UpdateFunction.Update.Put<?> put && !isReadable(put.value())) {
+            return false;
+        }
+        hasReads |= call.isRead();
         applied.add(operation);
         Version lastChange = call.isRewrite() ? state.lastChange() : ballot;
         switch (operation.step()) {
@@ -192,6 +206,14 @@ final class CasBatch {
             }
         }
         return true;
+    }
+
+    /** Returns whether reads may return a new value, which must have no lock and no tags that they have not checked. */
+    private boolean isReadable(TypedValue value) {
+        Cell next = new Cell.Live(ballot, Cell.NEVER, value);
+        return TagEnvelope.isEnvelope(next)
+                ? TagEnvelope.tags(next).equals(TagEnvelope.tags(Cell.visible(state, wallMillis)))
+                : !TypedValue.dependsOnOtherKeys(next);
     }
 
     boolean isEmpty() {

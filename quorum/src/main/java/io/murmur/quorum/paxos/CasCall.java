@@ -79,6 +79,10 @@ public final class CasCall<R> {
         return change.isRewrite();
     }
 
+    boolean isRead() {
+        return change.isRead();
+    }
+
     boolean isFence() {
         return change.isFence();
     }

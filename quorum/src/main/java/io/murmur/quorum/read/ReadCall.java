@@ -37,6 +37,11 @@ final class ReadCall {
         public boolean usesStoredForm() {
             return true;
         }
+
+        @Override
+        public boolean isRead() {
+            return true;
+        }
     };
 
     private final ReadContext shared;

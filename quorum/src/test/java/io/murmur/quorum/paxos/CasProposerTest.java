@@ -29,6 +29,7 @@ import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Value;
@@ -39,6 +40,7 @@ import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumCounter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -816,6 +818,33 @@ class CasProposerTest {
 
         assertThat(bench.value()).isEqualTo("a");
         assertThat(bench.sentTo(SECOND, Prepare.class)).isEmpty();
+    }
+
+    /** A client-side cache ignores invalidations up to the version that it has read. */
+    @Test
+    void readInBatchReturnsTheValueThatBelongsToItsVersion() {
+        Cell cell = live(WALL_MILLIS - 9, "a");
+        readAtSerial(cell, SettledState.FORGOTTEN);
+        append("b");
+
+        promise(SECOND, cell);
+        accepts(SECOND);
+
+        assertThat(bench.result(Value.class).seen()).isEqualTo(done(0).version());
+        assertThat(bench.value()).isEqualTo("ab");
+    }
+
+    @Test
+    void readInBatchDoesNotReturnValueWhoseTagsItHasNotChecked() {
+        Cell cell = live(WALL_MILLIS - 9, "a");
+        readAtSerial(cell, SettledState.FORGOTTEN);
+        TypedValue tagged = TagEnvelope.wrap(TypedValue.string(bytes("b")), List.of(new TagGeneration("tag", 1)));
+        change((current, now) -> new UpdateFunction.Update.Put<>(tagged, Cell.NEVER, ""));
+
+        promise(SECOND, cell);
+
+        assertThat(bench.value()).isEqualTo("a");
+        assertThat(bench.result(Value.class).seen()).isEqualTo(cell.version());
     }
 
     @Test

@@ -57,6 +57,14 @@ public interface UpdateFunction<R> {
         return false;
     }
 
+    /**
+     * Returns whether the function never changes the key, and its result must belong to the version that is reported
+     * with it. It then sees the last value of its batch, because all values of a batch have the same version.
+     */
+    default boolean isRead() {
+        return false;
+    }
+
     /** Returns false if the caller resubmits the operation after this result, so that retries must not receive it. */
     default boolean isFinal(R result) {
         return true;
