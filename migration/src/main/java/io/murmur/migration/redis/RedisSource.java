@@ -80,8 +80,8 @@ public final class RedisSource implements AutoCloseable {
     }
 
     /**
-     * Keeps the addresses of a Cluster's nodes in a file, and uses those that it already has. A later process then finds
-     * the Cluster even if the given node is gone.
+     * Keeps the addresses of a Cluster's nodes in a file, and uses those that it already has. A later process then
+     * finds the Cluster even if the given node is gone.
      */
     public synchronized void recordNodesIn(Path file) throws IOException {
         nodesFile = file;

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Migrates to three node processes while the tool, Murmur and the source fail. A full copy would hide a lost or repeated
- * change, so the tests also count the full copies.
+ * Migrates to three node processes while the tool, Murmur and the source fail. A full copy would hide a lost or
+ * repeated change, so the tests also count the full copies.
  */
 @Tag("redis")
 @Tag("soak")

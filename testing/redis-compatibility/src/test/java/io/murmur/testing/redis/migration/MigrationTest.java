@@ -78,6 +78,7 @@ class MigrationTest {
     }
 
     @Test
+    @Tag("soak")
     void workingApplicationsLoseNoJobOrSession() throws Exception {
         try (MigrationRun run = new MigrationRun(MigrationRun.source(REDIS_8_8).standalone(), target)) {
             MovingApplications.run(run);

@@ -55,7 +55,7 @@ final class SourceFaults {
         }
     }
 
-    /** Makes a master and its replica swap roles. Sentinel discards the writes that the old master accepts meanwhile. */
+    /** Makes a master and its replica swap roles. With Sentinel, the last writes of the old master are lost. */
     void failOver(int master) {
         int replica = source.replicaOf(master);
         if (source.isCluster()) {
