@@ -160,7 +160,7 @@ final class RedisRouter implements AutoCloseable {
 
     private void disconnect() {
         try {
-            for (Map.Entry<Integer, RespClient> entry : clients.entrySet()) {
+            for (Map.Entry<Integer, RespClient> entry : Map.copyOf(clients).entrySet()) {
                 clients.remove(entry.getKey());
                 entry.getValue().close();
             }

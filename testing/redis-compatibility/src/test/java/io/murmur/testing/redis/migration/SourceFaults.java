@@ -73,7 +73,7 @@ final class SourceFaults {
 
     /** Moves a master's lowest slots key by key, with {@code redis-cli}. */
     void reshard(int from, int to, int slots) throws IOException {
-        source.cli(("--cluster reshard 127.0.0.1:%d --cluster-from %s --cluster-to %s --cluster-slots %d --cluster-yes")
+        source.cli("--cluster reshard 127.0.0.1:%d --cluster-from %s --cluster-to %s --cluster-slots %d --cluster-yes"
                 .formatted(from, id(from), id(to), slots)
                 .split(" "));
         awaitAgreement();
