@@ -24,10 +24,10 @@ import io.murmur.cli.shell.ShellCommand;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.stream.Stream;
-import picocli.CommandLine.IParameterExceptionHandler;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Entry point of the {@code murmur} command line.

@@ -128,7 +128,8 @@ class BulkLoadTest {
         load(client, List.of(state("{a}1", hash, Cell.NEVER), state("{a}2", hash, Cell.NEVER)));
         assertThat(root(client, "{a}1").inlineBytes()).isPositive();
         assertThat(root(client, "{a}1").id()).isNotEqualTo(root(client, "{a}2").id());
-        assertThat(root(client, "{a}1").id().slot()).isEqualTo(Key.of("default", "a").slot());
+        assertThat(root(client, "{a}1").id().slot())
+                .isEqualTo(Key.of("default", "a").slot());
         String content = redis.run("HGETALL {a}2");
 
         redis.run("HSET {a}1 new value");
@@ -178,7 +179,9 @@ class BulkLoadTest {
                 new BulkEntry(Key.of("default", "{hash}copy"), root.without(name -> true), Cell.NEVER),
                 new BulkEntry(Key.of("default", "other"), root.value(), Cell.NEVER),
                 new BulkEntry(Key.of("default", "other"), root.value().withBytes(new byte[40]), Cell.NEVER))) {
-            assertThat(bulk.putAll(List.of(entry), RequestOptions.defaults()).join().get(entry.key()))
+            assertThat(bulk.putAll(List.of(entry), RequestOptions.defaults())
+                            .join()
+                            .get(entry.key()))
                     .hasMessageContaining("must have all its pages inline");
         }
     }

@@ -53,7 +53,8 @@ class MigrationGuideTest {
         /** Starts a line of the guide, with the test's addresses and state folder. */
         Run(String line) {
             List<String> arguments = new ArrayList<>();
-            for (String word : Splitter.on(' ').split(line.replace("./murmur ", "").replace("9121", "0"))) {
+            for (String word :
+                    Splitter.on(' ').split(line.replace("./murmur ", "").replace("9121", "0"))) {
                 arguments.addAll(word.equals(URL) ? connectionOptions : List.of(word));
             }
             arguments.addAll(List.of("--state", folder.resolve("state").toString()));
@@ -86,7 +87,10 @@ class MigrationGuideTest {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
         files.writeUsers(SecurityFiles.tokenUser().replaceFirst("rights: .*", "rights: { \"*\": [admin] }"));
-        redis = RedisDeployment.of(RedisRelease.REDIS_7_0, folder).options("--databases", "17").secure("-@all").standalone();
+        redis = RedisDeployment.of(RedisRelease.REDIS_7_0, folder)
+                .options("--databases", "17")
+                .secure("-@all")
+                .standalone();
         cluster = new TestCluster(folder, List.of("a"), files.settings());
         cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).token(SecurityFiles.TOKEN));
         cluster.start("a", files.certificate("a"));
@@ -169,7 +173,8 @@ class MigrationGuideTest {
         redis("INCR visits");
         new Run("./murmur migrate --cut-over --no-pause").exits(0);
 
-        assertThat(forward.exits(0)).contains("warning PSYNC is not permitted", "Transactions do not arrive atomically");
+        assertThat(forward.exits(0))
+                .contains("warning PSYNC is not permitted", "Transactions do not arrive atomically");
         assertThat(murmur.call("DBSIZE")).isEqualTo(3L);
         Run reverse = new Run(migrate + " --reverse").await("following: ");
         redis("INCR visits");

@@ -38,7 +38,8 @@ class BulkOperationsTest {
                 ClientReply.Result invalid = new ClientReply.Failed(new Failure.BadRequest("too large"));
                 ClientReply.Result valid = attempts.incrementAndGet() <= FAILED_ATTEMPTS
                         ? new ClientReply.Failed(new Failure.Overloaded("busy"))
-                        : new ClientReply.Written(Objects.requireNonNull(put.origin()).version(), 1, 1, 0);
+                        : new ClientReply.Written(
+                                Objects.requireNonNull(put.origin()).version(), 1, 1, 0);
                 peer.reply(new ClientReply.Many(put.id(), 1, List.of(invalid, valid)));
             });
             Cache<String, String> cache = FakeCluster.texts(new SimulatedClock(cluster).client());

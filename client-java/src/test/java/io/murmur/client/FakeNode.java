@@ -322,7 +322,8 @@ public final class FakeNode implements AutoCloseable {
                     case ClientRequest.Clear clear -> one(clear, clear(clear.cache()));
                     case ClientRequest.ManageCache manage -> one(manage, new ClientReply.Changed(true, null, null));
                     case ClientRequest.Transfer transfer -> one(transfer, new ClientReply.Changed(true, null, null));
-                    case ClientRequest.BulkPut all -> one(all, new ClientReply.Failed(new Failure.BadRequest("no bulk puts")));
+                    case ClientRequest.BulkPut all ->
+                        one(all, new ClientReply.Failed(new Failure.BadRequest("no bulk puts")));
                     case ClientRequest.GetKeys keys -> one(keys, keys());
                     case ClientRequest.GetInvalidations poll ->
                         one(poll, new ClientReply.Failed(new Failure.BadRequest("this node sends no invalidations")));

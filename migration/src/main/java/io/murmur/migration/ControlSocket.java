@@ -69,7 +69,8 @@ final class ControlSocket implements AutoCloseable {
         }
         Path link = Files.createTempDirectory("murmur").resolve("s");
         try {
-            user.use(UnixDomainSocketAddress.of(Files.createSymbolicLink(link, folder.toAbsolutePath()).resolve(FILE)));
+            user.use(UnixDomainSocketAddress.of(
+                    Files.createSymbolicLink(link, folder.toAbsolutePath()).resolve(FILE)));
         } finally {
             Files.deleteIfExists(link);
             Files.delete(Objects.requireNonNull(link.getParent()));
@@ -100,7 +101,8 @@ final class ControlSocket implements AutoCloseable {
             if (request == null) {
                 return;
             }
-            Thread thread = Thread.ofPlatform().name("migration-request").daemon().unstarted(() -> work(request, out));
+            Thread thread =
+                    Thread.ofPlatform().name("migration-request").daemon().unstarted(() -> work(request, out));
             if (!worker.compareAndSet(null, thread)) {
                 out.println(OUTPUT + "another verification or cut-over is running; try again when it has ended");
                 out.println(EXIT_CODE + 1);

@@ -66,7 +66,11 @@ public final class Migration {
     private volatile boolean sendsExpiries;
 
     public Migration(
-            MigrationSettings settings, RedisSource source, MurmurTarget target, TargetCluster cluster, MigrationOutput output) {
+            MigrationSettings settings,
+            RedisSource source,
+            MurmurTarget target,
+            TargetCluster cluster,
+            MigrationOutput output) {
         this.settings = settings;
         this.source = source;
         this.target = target;
@@ -133,7 +137,8 @@ public final class Migration {
 
     private String direction() {
         String cache = "cache '" + target.cache(0) + "'";
-        return "from " + (settings.isReverse() ? cache + " to " + settings.source() : settings.source() + " to " + cache);
+        return "from "
+                + (settings.isReverse() ? cache + " to " + settings.source() : settings.source() + " to " + cache);
     }
 
     /** Deletes the copies of the keys that are now skipped, which would otherwise keep their old values. */
@@ -151,7 +156,8 @@ public final class Migration {
 
     private Follower openFollower(StateFolder state, KeyFilter filter) throws IOException {
         if (settings.isReverse()) {
-            output.println("no application may write to Redis until the next cut-over; stop this command before you switch to it");
+            output.println(
+                    "no application may write to Redis until the next cut-over; stop this command before you switch to it");
             return new ReverseFollower(target, source, filter, state.create(Subfolder.REVERSE), settings.replaces());
         }
         if (scans) {
@@ -201,9 +207,12 @@ public final class Migration {
         List<String> words = Splitter.on(' ').splitToList(request);
         boolean isCutOver = words.getFirst().equals(CUT_OVER);
         String failed = isCutOver ? "cut-over failed: " : "verification failed: ";
-        try (MigrationSide redis = new MigrationSide("Redis", new RedisDataset(source, filter), RespMetadata.of(source));
+        try (MigrationSide redis =
+                        new MigrationSide("Redis", new RedisDataset(source, filter), RespMetadata.of(source));
                 MigrationSide murmur = new MigrationSide(
-                        "Murmur", new MurmurDataset(target, filter, state.create(Subfolder.TEMP)), RespMetadata.of(target))) {
+                        "Murmur",
+                        new MurmurDataset(target, filter, state.create(Subfolder.TEMP)),
+                        RespMetadata.of(target))) {
             MigrationSide origin = settings.isReverse() ? murmur : redis;
             MigrationSide replica = settings.isReverse() ? redis : murmur;
             if (!isCutOver) {
@@ -218,7 +227,13 @@ public final class Migration {
             out.accept("cutting over " + direction());
             announceWait(loop, out);
             CutOver cutOver = new CutOver(
-                    loop, origin, replica, () -> record(state, wanted), state.create(Subfolder.TEMP), System::nanoTime, out);
+                    loop,
+                    origin,
+                    replica,
+                    () -> record(state, wanted),
+                    state.create(Subfolder.TEMP),
+                    System::nanoTime,
+                    out);
             if (wanted.pauses()) {
                 pauseSource(cutOver, wanted.maxPause(), wanted.keepPaused(), out);
             } else {

@@ -32,6 +32,7 @@ public record MigrationSettings(
     }
 
     static KeyFilter filter(Set<String> keys, Set<Integer> databases) {
-        return new KeyFilter(keys.stream().map(pattern -> pattern.getBytes(UTF_8)).toList(), databases);
+        return new KeyFilter(
+                keys.stream().map(pattern -> pattern.getBytes(UTF_8)).toList(), databases);
     }
 }

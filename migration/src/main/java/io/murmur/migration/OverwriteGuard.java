@@ -47,8 +47,9 @@ record OverwriteGuard(
                     .boxed()
                     .collect(Collectors.toSet());
             if (hasKeys(murmur, KeyFilter.ALL.withoutDatabases(Sets.union(copied, settings.skippedDatabases())))) {
-                throw new MigrationException("Murmur has keys that may be newer than those of Redis, although "
-                        + settings.stateFolder() + " records no cut-over. To delete them and copy again, add --replace");
+                throw new MigrationException(
+                        "Murmur has keys that may be newer than those of Redis, although " + settings.stateFolder()
+                                + " records no cut-over. To delete them and copy again, add --replace");
             }
         }
     }
@@ -58,7 +59,8 @@ record OverwriteGuard(
             return;
         }
         if (!hasKeys(murmur, settings.filter())) {
-            throw new MigrationException("the cache is empty, so --reverse would empty Redis; check --cache and --http");
+            throw new MigrationException(
+                    "the cache is empty, so --reverse would empty Redis; check --cache and --http");
         }
         if (!settings.replaces()) {
             throw new MigrationException("Redis has keys, and " + settings.stateFolder()

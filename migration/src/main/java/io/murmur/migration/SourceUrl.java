@@ -56,7 +56,11 @@ public record SourceUrl(
                     "all databases are migrated, so remove the number from the URL; --skip-database omits one");
         }
         return new SourceUrl(
-                url.group("tls") != null, addresses, url.group("master"), decode(url.group("user")), decode(url.group("password")));
+                url.group("tls") != null,
+                addresses,
+                url.group("master"),
+                decode(url.group("user")),
+                decode(url.group("password")));
     }
 
     private static HostAndPort address(String text, int defaultPort) {

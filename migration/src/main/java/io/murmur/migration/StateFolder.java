@@ -67,7 +67,8 @@ final class StateFolder implements AutoCloseable {
         this.folder = folder;
         try {
             if (!Files.isDirectory(folder)) {
-                Files.setPosixFilePermissions(Files.createDirectories(folder), PosixFilePermissions.fromString("rwx------"));
+                Files.setPosixFilePermissions(
+                        Files.createDirectories(folder), PosixFilePermissions.fromString("rwx------"));
             }
             if (!Files.exists(folder.resolve("lock")) && hasSubfolder()) {
                 throw new MigrationException(folder + " contains other files; choose an empty folder with --state");
@@ -78,7 +79,8 @@ final class StateFolder implements AutoCloseable {
         }
         if (!tryLock()) {
             lock.close();
-            throw new MigrationException("another migration is running in " + folder + "; stop it, or choose another --state");
+            throw new MigrationException(
+                    "another migration is running in " + folder + "; stop it, or choose another --state");
         }
         if (Files.exists(folder.resolve(FILE))) {
             state.load(new StringReader(Files.readString(folder.resolve(FILE))));
@@ -112,12 +114,14 @@ final class StateFolder implements AutoCloseable {
         if (stage == Stage.NEW) {
             return Start.FIRST;
         }
-        boolean isSamePair = settings.source().equals(state.getProperty("source")) && target.equals(state.getProperty("target"));
+        boolean isSamePair =
+                settings.source().equals(state.getProperty("source")) && target.equals(state.getProperty("target"));
         if (isSamePair && settings.isReverse() && (stage == Stage.CUT_OVER || stage == Stage.REVERSE)) {
             return Start.RESUME;
         }
         if (isSamePair && !settings.isReverse() && stage == Stage.FORWARD) {
-            return settings.skippedKeys().containsAll(skippedKeys()) && settings.skippedDatabases().containsAll(skippedDatabases())
+            return settings.skippedKeys().containsAll(skippedKeys())
+                            && settings.skippedDatabases().containsAll(skippedDatabases())
                     ? Start.RESUME
                     : Start.COPY_AGAIN;
         }
@@ -130,7 +134,8 @@ final class StateFolder implements AutoCloseable {
             return Start.FIRST;
         }
         throw new MigrationException(describe(isSamePair) + ". To start again and delete the keys in "
-                + (settings.isReverse() ? "Redis" : "Murmur") + ", " + (isRepeated ? "delete " + folder : "add --replace"));
+                + (settings.isReverse() ? "Redis" : "Murmur") + ", "
+                + (isRepeated ? "delete " + folder : "add --replace"));
     }
 
     private String describe(boolean isSamePair) {
@@ -140,7 +145,8 @@ final class StateFolder implements AutoCloseable {
         }
         return switch (stage()) {
             case NEW, FORWARD -> "the migration has not been cut over, so Redis has the newer data";
-            case CUT_OVER, REVERSE -> "the migration has been cut over, so Murmur may have newer data; --reverse copies it to Redis";
+            case CUT_OVER, REVERSE ->
+                "the migration has been cut over, so Murmur may have newer data; --reverse copies it to Redis";
             case RETURNED -> "the migration has been cut over back to Redis, which may have newer data";
         };
     }

@@ -261,8 +261,10 @@ class CutOverTest {
     void wayBackFailsIfAWriteArrivesDuringTheLastVerification() throws Exception {
         AtomicInteger drains = new AtomicInteger();
         // The first drain precedes the verification of all keys, and the second one finds the origin quiet.
-        hooks.put("drain", event ->
-                writeEachSecond(drains.incrementAndGet() == 3 ? string("late", "1") : KeyState.absent(key("expired"))));
+        hooks.put(
+                "drain",
+                event -> writeEachSecond(
+                        drains.incrementAndGet() == 3 ? string("late", "1") : KeyState.absent(key("expired"))));
 
         assertThatThrownBy(() -> cutOver().withoutPause(Duration.ZERO)).hasMessageContaining("changes keep arriving");
 

@@ -78,7 +78,9 @@ final class MemoryFollower implements Follower {
     @Override
     public void inspect(Collection<DatabaseKey> keys, Inspector inspector) throws IOException, InterruptedException {
         apply();
-        inspector.accept(origin.read(keys.stream().filter(key -> omissions.merge(key, -1, Integer::sum) < 0).toList()));
+        inspector.accept(origin.read(keys.stream()
+                .filter(key -> omissions.merge(key, -1, Integer::sum) < 0)
+                .toList()));
     }
 
     @Override

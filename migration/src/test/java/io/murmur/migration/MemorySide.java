@@ -74,7 +74,8 @@ final class MemorySide implements Dataset, Metadata {
 
     @Override
     public void scan(KeyHandler handler) throws IOException, InterruptedException {
-        List<DatabaseKey> keys = states.keySet().stream().filter(filter::includes).toList();
+        List<DatabaseKey> keys =
+                states.keySet().stream().filter(filter::includes).toList();
         if (!keys.isEmpty()) {
             handler.accept(keys);
         }

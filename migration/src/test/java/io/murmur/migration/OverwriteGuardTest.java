@@ -22,7 +22,8 @@ class OverwriteGuardTest {
         MemorySide side = new MemorySide();
         for (String name : Splitter.on(' ').omitEmptyStrings().split(keys)) {
             KeyState state = string(name, "1");
-            DatabaseKey key = new DatabaseKey(name.equals("db3") ? 3 : 0, state.key().name());
+            DatabaseKey key =
+                    new DatabaseKey(name.equals("db3") ? 3 : 0, state.key().name());
             side.put(new KeyState(key, state.value(), RedisValue.Field.NEVER));
         }
         return side;
@@ -30,10 +31,7 @@ class OverwriteGuardTest {
 
     /** The previous command has skipped database 3. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     forward         | RESUME     | a  | a murmur:migration   | permitted
                     forward         | RESUME     | a  | ''                   | permitted
                     forward         | RESUME     | a  | a                    | may be newer

@@ -10,10 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SourceUrlTest {
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     redis://old_redis                     | false | old_redis:6379  |     |
                     rediss://ann@[::1]:7000/              | true  | ::1:7000        | ann |
                     redis://:p@s/s+%25#@host:1            | false | host:1          |     | p@s/s+%#

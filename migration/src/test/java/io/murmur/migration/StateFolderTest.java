@@ -39,10 +39,7 @@ class StateFolderTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     forward         | FORWARD  | forward              | RESUME
                     forward replace | FORWARD  | forward replace      | RESUME
                     forward a*      | FORWARD  | forward a* b* db3    | RESUME

@@ -72,7 +72,12 @@ final class FrameFuzzer {
                 new ClientRequest.GetAll(4, 1, deadline, List.of(key, key, key), null),
                 new ClientRequest.PutAll(5, 1, deadline, List.of(entry, entry), 1000, Consistency.ANY),
                 new ClientRequest.BulkPut(
-                        43, 1, deadline, List.of(new ClientRequest.BulkEntry(key, entry.value(), 1L << 42)), null, null),
+                        43,
+                        1,
+                        deadline,
+                        List.of(new ClientRequest.BulkEntry(key, entry.value(), 1L << 42)),
+                        null,
+                        null),
                 new ClientRequest.DeleteAll(40, 1, deadline, List.of(key, key), Consistency.ONE, true, null),
                 new ClientRequest.GetKeys(41, 1, deadline, key.cache(), 0, null, 10, null, 0, new byte[] {'k'}),
                 new ClientRequest.AtomicUpdate(42, 1, deadline, key, new AtomicOperation.GetAndTouch(1000)),

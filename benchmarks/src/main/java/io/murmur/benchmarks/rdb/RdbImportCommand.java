@@ -173,7 +173,8 @@ public final class RdbImportCommand extends Subcommand {
     private static double cpuSeconds(LocalCluster nodes) {
         long millis = 0;
         for (int node = 0; node < nodes.size(); node++) {
-            millis += nodes.process(node).info().totalCpuDuration().orElseThrow().toMillis();
+            millis +=
+                    nodes.process(node).info().totalCpuDuration().orElseThrow().toMillis();
         }
         return millis / 1e3;
     }

@@ -225,7 +225,10 @@ final class AdminHttpClient {
 
     /** Returns a node's metrics in Prometheus' text format, or its error response. */
     String metrics(String nodeAddress) throws IOException, InterruptedException {
-        return send(nodeAddress, getRequest(nodeAddress, "/metrics", MEMBER_VIEW_TIMEOUT), HttpResponse.BodyHandlers.ofString())
+        return send(
+                        nodeAddress,
+                        getRequest(nodeAddress, "/metrics", MEMBER_VIEW_TIMEOUT),
+                        HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 

@@ -67,8 +67,9 @@ public final class MigrateCommand extends Subcommand {
 
     @Option(
             names = "--reverse",
-            description = "after the cut-over, keep Redis up to date from Murmur; with --cut-over, go back to Redis, for"
-                    + " which you stop Murmur's writers")
+            description =
+                    "after the cut-over, keep Redis up to date from Murmur; with --cut-over, go back to Redis, for"
+                            + " which you stop Murmur's writers")
     private boolean isReverse;
 
     @Option(
@@ -112,7 +113,10 @@ public final class MigrateCommand extends Subcommand {
             description = "how long Redis stays paused after the cut-over (default: ${DEFAULT-VALUE})")
     private int keepPausedHours = 24;
 
-    @Option(names = "--metrics-port", paramLabel = "PORT", description = "serve Prometheus metrics at /metrics on this port")
+    @Option(
+            names = "--metrics-port",
+            paramLabel = "PORT",
+            description = "serve Prometheus metrics at /metrics on this port")
     private @Nullable Integer metricsPort;
 
     @Option(
@@ -137,8 +141,8 @@ public final class MigrateCommand extends Subcommand {
         }
         if (cutsOver) {
             Duration maxPause = Duration.ofMillis(Math.round(maxPauseSeconds * 1000));
-            CutOverRequest request =
-                    new CutOverRequest(isReverse, !isReverse && !omitsPause, maxPause, Duration.ofHours(keepPausedHours));
+            CutOverRequest request = new CutOverRequest(
+                    isReverse, !isReverse && !omitsPause, maxPause, Duration.ofHours(keepPausedHours));
             return Migration.cutOver(state, request, output::println);
         }
         SourceUrl address = parseUrl();
@@ -168,7 +172,9 @@ public final class MigrateCommand extends Subcommand {
         require(
                 keepPausedHours >= 1 && keepPausedHours <= MAX_KEEP_PAUSED_HOURS,
                 "--keep-paused must be 1 to " + MAX_KEEP_PAUSED_HOURS + " hours");
-        require(metricsPort == null || (metricsPort >= 0 && metricsPort <= 65_535), "--metrics-port must be 0 to 65535");
+        require(
+                metricsPort == null || (metricsPort >= 0 && metricsPort <= 65_535),
+                "--metrics-port must be 0 to 65535");
         require(skippedDatabases.stream().allMatch(number -> number >= 0), "--skip-database must not be negative");
         require(
                 !(verifies || cutsOver)
@@ -212,7 +218,8 @@ public final class MigrateCommand extends Subcommand {
             if (stopped.getCount() > 0) {
                 runner.interrupt();
                 boolean hasStopped = Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT);
-                output.println("stopped" + (hasStopped ? "" : " with a request in flight") + "; the same command resumes the migration");
+                output.println("stopped" + (hasStopped ? "" : " with a request in flight")
+                        + "; the same command resumes the migration");
             }
         }));
         try {

@@ -22,7 +22,9 @@ final class MigrationTargets {
         List<HostAndPort> addresses = new ArrayList<>();
         for (JsonNode member : status.json().path("nodes")) {
             String address = member.path("resp").asText();
-            if (!address.isEmpty() && member.path("share").asDouble() > 0 && regions.contains(member.path("region").asText())) {
+            if (!address.isEmpty()
+                    && member.path("share").asDouble() > 0
+                    && regions.contains(member.path("region").asText())) {
                 addresses.add(HostAndPort.from(address));
             }
         }
@@ -50,7 +52,8 @@ final class MigrationTargets {
             }
         }
         JsonNode byPrefix = node.config().path("settings").path("resp.cache-by-prefix");
-        return new TargetCluster(node.ring().path("cluster").asText(), byPrefix.path("value").asBoolean(), resources);
+        return new TargetCluster(
+                node.ring().path("cluster").asText(), byPrefix.path("value").asBoolean(), resources);
     }
 
     /** Returns an empty text if the node's HTTP port cannot be reached from here. */

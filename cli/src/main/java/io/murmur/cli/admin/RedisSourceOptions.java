@@ -30,10 +30,16 @@ final class RedisSourceOptions {
             description = "PEM file with the CA certificates for rediss:// (default: those of the JDK)")
     private @Nullable Path trust;
 
-    @Option(names = "--source-tls-cert", paramLabel = "FILE", description = "PEM file with a client certificate for Redis")
+    @Option(
+            names = "--source-tls-cert",
+            paramLabel = "FILE",
+            description = "PEM file with a client certificate for Redis")
     private @Nullable Path certificate;
 
-    @Option(names = "--source-tls-key", paramLabel = "FILE", description = "PEM file with that certificate's PKCS#8 key")
+    @Option(
+            names = "--source-tls-key",
+            paramLabel = "FILE",
+            description = "PEM file with that certificate's PKCS#8 key")
     private @Nullable Path key;
 
     @Option(names = "--sentinel-user", paramLabel = "NAME", description = "user name for the Sentinels")
@@ -53,7 +59,10 @@ final class RedisSourceOptions {
         return masterName == null
                 ? new RedisSource(url.addresses().getFirst(), login)
                 : new RedisSource(
-                        url.addresses(), masterName, login(tls, sentinelUser, null, sentinelPasswordFile, "SENTINEL"), login);
+                        url.addresses(),
+                        masterName,
+                        login(tls, sentinelUser, null, sentinelPasswordFile, "SENTINEL"),
+                        login);
     }
 
     private static RedisLogin login(
@@ -65,7 +74,8 @@ final class RedisSourceOptions {
                 : file != null ? LoginOptions.firstLine(file) : Strings.emptyToNull(System.getenv(variable));
         if (user != null && password == null) {
             // In some clients' URLs, a single word is the password, so it is not printed.
-            throw new IOException("the user needs a password, in --" + server.toLowerCase(Locale.ROOT) + "-password-file or in " + variable);
+            throw new IOException("the user needs a password, in --" + server.toLowerCase(Locale.ROOT)
+                    + "-password-file or in " + variable);
         }
         return new RedisLogin(tls, user, password);
     }

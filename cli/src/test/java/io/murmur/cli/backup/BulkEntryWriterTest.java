@@ -27,8 +27,8 @@ class BulkEntryWriterTest {
             writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, SavedPages.NONE);
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);
 
-            assertThatThrownBy(() ->
-                            writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, SavedPages.NONE))
+            assertThatThrownBy(
+                            () -> writer.write("default", bytes, TypedValue.string(bytes), Cell.NEVER, SavedPages.NONE))
                     .isInstanceOf(IOException.class);
 
             assertThatThrownBy(writer::finish).isInstanceOf(IOException.class);

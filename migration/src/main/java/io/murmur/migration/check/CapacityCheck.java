@@ -25,7 +25,8 @@ final class CapacityCheck {
         long disk = DISK_BYTES_PER_DATA_BYTE * data + COMMIT_LOG_BYTES;
         long free = node.freeDiskBytes();
         String finding = "node " + node.name() + " will store about " + ByteSizes.format(data) + ", and needs "
-                + ByteSizes.format(disk) + " of disk; " + (free < 0 ? "its free space is unknown" : ByteSizes.format(free) + " are free");
+                + ByteSizes.format(disk) + " of disk; "
+                + (free < 0 ? "its free space is unknown" : ByteSizes.format(free) + " are free");
         if (free >= disk) {
             report.ok(finding);
         } else if (free < 0 || free >= data) {
@@ -46,7 +47,8 @@ final class CapacityCheck {
     }
 
     /** Checks the machine that runs the migration. */
-    static void checkThisMachine(Path stateFolder, long bytes, long largestKeyBytes, CheckReport report) throws IOException {
+    static void checkThisMachine(Path stateFolder, long bytes, long largestKeyBytes, CheckReport report)
+            throws IOException {
         Path existing = stateFolder.toAbsolutePath();
         while (!Files.exists(existing)) {
             existing = Objects.requireNonNull(existing.getParent());

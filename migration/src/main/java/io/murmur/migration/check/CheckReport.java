@@ -28,7 +28,10 @@ final class CheckReport {
 
     /** Prints the result, and returns whether there is no blocker. */
     boolean conclude() {
-        out.accept(blockers == 0 ? "check passed" : "check failed: " + blockers + (blockers == 1 ? " blocker" : " blockers"));
+        out.accept(
+                blockers == 0
+                        ? "check passed"
+                        : "check failed: " + blockers + (blockers == 1 ? " blocker" : " blockers"));
         return blockers == 0;
     }
 }

@@ -19,10 +19,38 @@ final class CommandCheck {
 
     /** Commands that applications do not depend on: those of replicas, Sentinel, resharding and administration. */
     private static final Set<String> ADMINISTRATION = Set.of(
-            "acl", "asking", "bgrewriteaof", "bgsave", "client|kill", "client|pause", "client|unpause", "cluster",
-            "command", "commandlog", "config", "debug", "failover", "lastsave", "latency", "lolwut", "memory", "migrate",
-            "module", "monitor", "pfdebug", "pfselftest", "psync", "replconf", "replicaof", "save", "shutdown", "slaveof",
-            "slowlog", "sync", "trimslots", "xidmprecord");
+            "acl",
+            "asking",
+            "bgrewriteaof",
+            "bgsave",
+            "client|kill",
+            "client|pause",
+            "client|unpause",
+            "cluster",
+            "command",
+            "commandlog",
+            "config",
+            "debug",
+            "failover",
+            "lastsave",
+            "latency",
+            "lolwut",
+            "memory",
+            "migrate",
+            "module",
+            "monitor",
+            "pfdebug",
+            "pfselftest",
+            "psync",
+            "replconf",
+            "replicaof",
+            "save",
+            "shutdown",
+            "slaveof",
+            "slowlog",
+            "sync",
+            "trimslots",
+            "xidmprecord");
 
     private CommandCheck() {}
 
@@ -52,7 +80,8 @@ final class CommandCheck {
             calls.remove(RedisConnection.text(name).toLowerCase(Locale.ROOT));
         }
         if (calls.isEmpty()) {
-            report.ok("Murmur supports all " + used + " commands that clients have used since the statistics were reset");
+            report.ok(
+                    "Murmur supports all " + used + " commands that clients have used since the statistics were reset");
         }
         calls.forEach((name, count) -> report.warning("Murmur does not support "
                 + name.replace('|', ' ').toUpperCase(Locale.ROOT) + " (calls: " + count
@@ -72,20 +101,25 @@ final class CommandCheck {
             } else if (isPermitted) {
                 report.ok(command + " is permitted");
             } else if (command.equals("PSYNC")) {
-                report.warning("PSYNC is not permitted, so the migration will scan, and transactions will not arrive atomically");
+                report.warning(
+                        "PSYNC is not permitted, so the migration will scan, and transactions will not arrive atomically");
             } else if (command.equals("DUMP")) {
-                report.blocker("DUMP is not permitted, so keys cannot be verified; grant user " + user + " +dump and ~*");
+                report.blocker(
+                        "DUMP is not permitted, so keys cannot be verified; grant user " + user + " +dump and ~*");
             } else {
-                report.warning(command + " is not permitted; grant it, or stop the writers and use --cut-over --no-pause");
+                report.warning(
+                        command + " is not permitted; grant it, or stop the writers and use --cut-over --no-pause");
             }
         });
         return !Objects.equals(permitted.get("PSYNC"), false);
     }
 
     /** Returns whether a user may run a command, or null if the server does not tell. */
-    private static @Nullable Boolean isPermitted(RedisConnection redis, String user, String... command) throws IOException {
+    private static @Nullable Boolean isPermitted(RedisConnection redis, String user, String... command)
+            throws IOException {
         try {
-            Object[] dryRun = Stream.concat(Stream.of("ACL", "DRYRUN", user), Stream.of(command)).toArray();
+            Object[] dryRun = Stream.concat(Stream.of("ACL", "DRYRUN", user), Stream.of(command))
+                    .toArray();
             return RedisConnection.text(redis.call(dryRun)).equals("OK");
         } catch (ErrorReplyException e) {
             return isDisabled(redis, command[0]) ? Boolean.FALSE : null;

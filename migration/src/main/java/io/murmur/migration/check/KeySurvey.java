@@ -77,7 +77,10 @@ final class KeySurvey {
             examined += names.size();
             hasSizes &= examine(
                     connection,
-                    names.stream().map(name -> new DatabaseKey(database, (byte[]) name)).filter(filter::includes).toList());
+                    names.stream()
+                            .map(name -> new DatabaseKey(database, (byte[]) name))
+                            .filter(filter::includes)
+                            .toList());
             cursor = RedisConnection.text(reply.getFirst());
             if (cursor.equals("0")) {
                 return hasSizes;

@@ -60,7 +60,8 @@ public final class MigrationCheck {
             for (RedisSource.Shard shard : source.shards()) {
                 RedisConnection connection = source.connect(shard.master());
                 connections.add(connection);
-                servers.add(new SourceServer(connection, RedisConnection.fields(connection.call("INFO", "everything"))));
+                servers.add(
+                        new SourceServer(connection, RedisConnection.fields(connection.call("INFO", "everything"))));
             }
             checkSource(servers, murmur, scans);
             Map<String, CacheDescription> caches = new HashMap<>();
@@ -68,7 +69,8 @@ public final class MigrationCheck {
             KeySurvey survey = survey(servers, caches.keySet());
             checkCaches(murmur, caches, replaces);
             int replicas = Objects.requireNonNull(caches.get(target.cache(0))).replicas();
-            cluster.nodes().forEach(node -> CapacityCheck.checkNode(node, replicas, survey.keys(), survey.bytes(), report));
+            cluster.nodes()
+                    .forEach(node -> CapacityCheck.checkNode(node, replicas, survey.keys(), survey.bytes(), report));
             CapacityCheck.checkThisMachine(stateFolder, survey.bytes(), survey.largestBytes(), report);
         } catch (ErrorReplyException e) {
             report.blocker("a command that the migration needs has failed: " + e.getMessage()
@@ -100,7 +102,11 @@ public final class MigrationCheck {
             checkNotifications(servers);
         }
         checkReplicas();
-        checkList(first, "MODULE", "name", names -> report.warning("Murmur has no modules, so it lacks the types and commands of " + names));
+        checkList(
+                first,
+                "MODULE",
+                "name",
+                names -> report.warning("Murmur has no modules, so it lacks the types and commands of " + names));
         checkList(first, "FUNCTION", "library_name", names -> report.ok("function libraries: " + names));
         CommandCheck.checkUsage(servers, murmur, report);
     }
@@ -142,7 +148,8 @@ public final class MigrationCheck {
                         ? server.number("instantaneous_output_repl_kbps") / replicas
                         : server.number("instantaneous_input_kbps"));
         long backlog = (long) server.number("repl_backlog_size");
-        String finding = "the repl-backlog-size of " + server.connection().address() + " is " + ByteSizes.format(backlog);
+        String finding =
+                "the repl-backlog-size of " + server.connection().address() + " is " + ByteSizes.format(backlog);
         if (bytesPerSecond == 0) {
             report.ok(finding + "; there are no writes now");
             return;
@@ -157,7 +164,8 @@ public final class MigrationCheck {
     }
 
     /** Passes the names in the reply to {@code MODULE LIST} or {@code FUNCTION LIST} on, if there are any. */
-    private void checkList(RedisConnection redis, String command, String nameField, Consumer<String> onNames) throws IOException {
+    private void checkList(RedisConnection redis, String command, String nameField, Consumer<String> onNames)
+            throws IOException {
         Set<String> names = new TreeSet<>();
         try {
             for (Object item : RedisConnection.list(redis.call(command, "LIST"))) {
@@ -197,7 +205,8 @@ public final class MigrationCheck {
     }
 
     /** Selects only databases whose caches exist, because {@code SELECT} would create the others. */
-    private void checkCaches(RedisConnection murmur, Map<String, CacheDescription> caches, boolean replaces) throws IOException {
+    private void checkCaches(RedisConnection murmur, Map<String, CacheDescription> caches, boolean replaces)
+            throws IOException {
         for (int database = 0; database < Database.COUNT; database++) {
             CacheDescription cache = caches.get(target.cache(database));
             if (cache == null || !filter.includes(database)) {
@@ -210,7 +219,9 @@ public final class MigrationCheck {
             }
             if (cache.maxBytes().isPresent() || cache.maxEntries().isPresent()) {
                 report.warning(name + " has a size limit; if the data exceeds it, "
-                        + (cache.eviction().isPresent() ? "evicted keys will differ" : "the migration will not advance"));
+                        + (cache.eviction().isPresent()
+                                ? "evicted keys will differ"
+                                : "the migration will not advance"));
             }
             murmur.call("SELECT", database);
             long keys = RedisConnection.number(murmur.call("DBSIZE"));
@@ -219,7 +230,8 @@ public final class MigrationCheck {
             } else if (replaces) {
                 report.warning(name + " has " + keys + " keys, which will be deleted");
             } else {
-                report.blocker(name + " has " + keys + " keys; choose another --cache, or add --replace to delete them");
+                report.blocker(
+                        name + " has " + keys + " keys; choose another --cache, or add --replace to delete them");
             }
         }
     }

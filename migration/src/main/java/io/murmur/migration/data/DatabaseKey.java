@@ -39,7 +39,8 @@ public record DatabaseKey(int database, byte[] name) {
     public String toString() {
         StringBuilder text = new StringBuilder("'");
         for (int i = 0; i < Math.min(name.length, SHOWN_BYTES); i++) {
-            text.append(name[i] >= ' ' && name[i] <= '~' ? String.valueOf((char) name[i]) : "\\x%02x".formatted(name[i]));
+            text.append(
+                    name[i] >= ' ' && name[i] <= '~' ? String.valueOf((char) name[i]) : "\\x%02x".formatted(name[i]));
         }
         return text + (name.length > SHOWN_BYTES ? "...'" : "'") + (database == 0 ? "" : " in database " + database);
     }

@@ -27,7 +27,8 @@ public record KeyState(DatabaseKey key, @Nullable RedisValue value, long expires
             case RedisValue.Elements list -> sum(list.elements(), element -> element.length);
             case RedisValue.Members set -> sum(set.members(), member -> member.member().length);
             case RedisValue.SortedMembers set -> sum(set.members(), member -> member.member().length);
-            case RedisValue.Fields hash -> sum(hash.fields(), field -> (long) field.name().length + field.value().length);
+            case RedisValue.Fields hash ->
+                sum(hash.fields(), field -> (long) field.name().length + field.value().length);
             case RedisValue.Stream stream -> sum(stream.entries(), entry -> sum(entry.fields(), field -> field.length));
         };
     }

@@ -15,7 +15,9 @@ public final class MigrationMetricsServer implements AutoCloseable {
         try {
             server = HttpServer.create(address, 0);
         } catch (IOException e) {
-            throw new IOException("cannot serve metrics on " + address + ": " + e.getMessage() + "; choose another --metrics-port", e);
+            throw new IOException(
+                    "cannot serve metrics on " + address + ": " + e.getMessage() + "; choose another --metrics-port",
+                    e);
         }
         server.createContext("/metrics", exchange -> {
             try (exchange) {

@@ -45,7 +45,8 @@ public final class ProgressReporter implements AutoCloseable {
 
     synchronized void sample(long nowNanos) {
         Progress now = follower.get();
-        boolean isNewPhase = previous == null || previous.phase() != now.phase() || previous.fullCopies() != now.fullCopies();
+        boolean isNewPhase =
+                previous == null || previous.phase() != now.phase() || previous.fullCopies() != now.fullCopies();
         previous = now;
         if (isNewPhase) {
             remaining = new RemainingTime(nowNanos);
@@ -73,9 +74,14 @@ public final class ProgressReporter implements AutoCloseable {
                 + (now.totalBytes() > 0 ? " of " + ByteSizes.format(now.totalBytes()) : "");
         return switch (now.phase()) {
             case DOWNLOADING -> bytes;
-            case COPYING -> now.copiedKeys() + (now.totalKeys() > 0 ? " of about " + now.totalKeys() : "") + " keys, " + bytes;
+            case COPYING ->
+                now.copiedKeys() + (now.totalKeys() > 0 ? " of about " + now.totalKeys() : "") + " keys, " + bytes;
             case FOLLOWING ->
-                String.format(Locale.ROOT, "%d changes applied, lag %.1f s", now.changes(), now.lag().toMillis() / 1e3)
+                String.format(
+                                Locale.ROOT,
+                                "%d changes applied, lag %.1f s",
+                                now.changes(),
+                                now.lag().toMillis() / 1e3)
                         + (now.lagBytes() > 0 ? " (" + ByteSizes.format(now.lagBytes()) + ")" : "")
                         + (now.pendingKeys() > 0 ? ", " + now.pendingKeys() + " keys to copy" : "");
         };
@@ -86,7 +92,8 @@ public final class ProgressReporter implements AutoCloseable {
         Progress now = follower.get();
         StringBuilder text = new StringBuilder(header("phase", "1 for the current phase, and 0 for the others."));
         for (Progress.Phase phase : Progress.Phase.values()) {
-            text.append("murmur_migration_phase{phase=\"%s\"} %s\n".formatted(name(phase), phase == now.phase() ? 1 : 0));
+            text.append(
+                    "murmur_migration_phase{phase=\"%s\"} %s\n".formatted(name(phase), phase == now.phase() ? 1 : 0));
         }
         return text
                 + metric("copied_keys", "Keys that the full copy has written.", now.copiedKeys())
@@ -96,7 +103,10 @@ public final class ProgressReporter implements AutoCloseable {
                 + metric("remaining_seconds", "Estimated rest of the download or copy, or NaN.", secondsLeft)
                 + metric("changes_total", "Changes that were applied.", now.changes())
                 + metric("lag_bytes", "Bytes of the replication stream that are not applied.", now.lagBytes())
-                + metric("lag_seconds", "Age of the oldest change that is not applied.", now.lag().toMillis() / 1e3)
+                + metric(
+                        "lag_seconds",
+                        "Age of the oldest change that is not applied.",
+                        now.lag().toMillis() / 1e3)
                 + metric("pending_keys", "Keys that wait to be copied individually.", now.pendingKeys())
                 + metric("full_copies_total", "Full copies that were started.", now.fullCopies())
                 + metric("retries_total", "Temporary failures.", retries.getAsLong());

@@ -78,7 +78,10 @@ final class CommandKeys {
             rangeByName.put(
                     text(info.get(0)),
                     new Range(
-                            (int) number(info.get(3)), (int) number(info.get(4)), (int) number(info.get(5)), isMovable));
+                            (int) number(info.get(3)),
+                            (int) number(info.get(4)),
+                            (int) number(info.get(5)),
+                            isMovable));
             describe(list(info.get(9)));
         }
     }

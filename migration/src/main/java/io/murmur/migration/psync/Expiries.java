@@ -78,7 +78,7 @@ final class Expiries {
      * source still had that value, because it would otherwise have sent a deletion first.
      */
     boolean dependsOnExpired(SourceCommand command, DatabaseKey key, long nowMillis) {
-        
+
         long expiresAtMillis = keys.getIfAbsent(hash(key), NEVER);
         LongLongHashMap times = fields.get(hash(key));
         if (expiresAtMillis <= nowMillis || times == null) {

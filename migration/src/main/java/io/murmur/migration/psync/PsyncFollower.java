@@ -12,8 +12,8 @@ import io.murmur.migration.data.Progress;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
-import io.murmur.migration.redis.RedisSource.Shard;
 import io.murmur.migration.redis.RedisSource;
+import io.murmur.migration.redis.RedisSource.Shard;
 import io.murmur.model.Database;
 import io.murmur.model.Slots;
 import io.murmur.redis.rdb.RdbDialect;
@@ -166,7 +166,9 @@ public final class PsyncFollower implements Follower {
                 if (current.applier().recover()) {
                     return current;
                 }
-                LOG.warn("The checkpoint {} does not match the state folder. All keys are copied again.", DatabaseKey.CHECKPOINT);
+                LOG.warn(
+                        "The checkpoint {} does not match the state folder. All keys are copied again.",
+                        DatabaseKey.CHECKPOINT);
             }
             discardRun();
         }
@@ -329,9 +331,11 @@ public final class PsyncFollower implements Follower {
             for (TransactionReader.SourceTransaction transaction : stream.peek(Long.MAX_VALUE, Integer.MAX_VALUE)) {
                 if (!transaction.commands().isEmpty()) {
                     SourceCommand command = transaction.commands().getFirst();
-                    throw new MigrationException(stream.master() + " has accepted writes after the cut-over, starting with "
-                            + command.name().toUpperCase(Locale.ROOT) + " " + command.key(Math.min(1, command.size() - 1))
-                            + ". Murmur does not have them");
+                    throw new MigrationException(
+                            stream.master() + " has accepted writes after the cut-over, starting with "
+                                    + command.name().toUpperCase(Locale.ROOT) + " "
+                                    + command.key(Math.min(1, command.size() - 1))
+                                    + ". Murmur does not have them");
                 }
                 stream.setPosition(transaction.end());
             }

@@ -66,7 +66,8 @@ final class ReplicationLink implements AutoCloseable {
         checked(call("REPLCONF", "capa", "eof", "capa", "psync2"));
         // Valkey cannot send field expiries to an older replica. Redis rejects this option, which does no harm.
         call("REPLCONF", "version", "9.1.0");
-        String[] reply = checked(replicationId == null ? call("PSYNC", "?", -1) : call("PSYNC", replicationId, offset + 1))
+        String[] reply = checked(
+                        replicationId == null ? call("PSYNC", "?", -1) : call("PSYNC", replicationId, offset + 1))
                 .split(" ", -1);
         if (reply[0].equals("+FULLRESYNC") && reply.length == 3) {
             return new Start(reply[1], Long.parseLong(reply[2]), true);

@@ -109,7 +109,9 @@ final class ShardStream {
 
     /** Returns whether the log has all bytes from the position on, which a power failure can prevent. */
     boolean isIntact() {
-        return hasStarted() && log().start() <= position().offset() && position().offset() <= log().end();
+        return hasStarted()
+                && log().start() <= position().offset()
+                && position().offset() <= log().end();
     }
 
     /** Frees the disk space of the applied commands. */

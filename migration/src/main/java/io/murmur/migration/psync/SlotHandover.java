@@ -127,7 +127,8 @@ final class SlotHandover {
         while (!cursors.isEmpty()) {
             List<byte[][]> commands = new ArrayList<>();
             commands.add(command("SELECT", database));
-            cursors.forEach((slot, cursor) -> commands.add(command("CLUSTERSCAN", cursor, "SLOT", slot, "COUNT", 1000)));
+            cursors.forEach(
+                    (slot, cursor) -> commands.add(command("CLUSTERSCAN", cursor, "SLOT", slot, "COUNT", 1000)));
             Iterator<@Nullable Object> replies = target.pipeline(commands).iterator();
             target.succeeded(replies.next());
             for (Map.Entry<Integer, String> cursor : cursors.entrySet()) {

@@ -67,7 +67,8 @@ final class SnapshotLoader {
                     Files.newInputStream(stream.receiver().snapshotFile()))) {
                 loader.load(in, new Entries(stream.slots(), in, bytes));
             } catch (DumpException e) {
-                throw new MigrationException("the snapshot of " + stream.master() + " cannot be loaded: " + e.getMessage());
+                throw new MigrationException(
+                        "the snapshot of " + stream.master() + " cannot be loaded: " + e.getMessage());
             }
         }
     }

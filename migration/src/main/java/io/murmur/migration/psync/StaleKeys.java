@@ -45,7 +45,6 @@ final class StaleKeys {
     void addAll(Collection<DatabaseKey> stale) {
         stale.stream().filter(filter::includes).forEach(keys::add);
         size = keys.size();
-        
     }
 
     /**

@@ -108,8 +108,9 @@ final class StreamApplier {
             return false;
         }
         if (!checkpoint.startsWith(state.id())) {
-            throw new MigrationException("another migration has written to this cache. Stop it, and start this one again"
-                    + " with --replace");
+            throw new MigrationException(
+                    "another migration has written to this cache. Stop it, and start this one again"
+                            + " with --replace");
         }
         Map<String, String> offsets = Splitter.on(' ')
                 .omitEmptyStrings()
@@ -185,7 +186,10 @@ final class StreamApplier {
             stream.setPosition(end);
             return true;
         }
-        boolean isSingle = batch.stream().filter(transaction -> !transaction.commands().isEmpty()).count() == 1;
+        boolean isSingle = batch.stream()
+                        .filter(transaction -> !transaction.commands().isEmpty())
+                        .count()
+                == 1;
         // Unless the batch commits in time, the next one is smaller, because its size may be the cause.
         long bytes = end.offset() - stream.position().offset();
         long grownBytes = Math.min(Math.max(batchBytes, 2 * bytes), MAX_BATCH_BYTES);

@@ -145,7 +145,8 @@ final class SyncState implements AutoCloseable {
     }
 
     private void deleteUnusedFolders() throws IOException {
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(Files.createDirectories(folder), Files::isDirectory)) {
+        try (DirectoryStream<Path> folders =
+                Files.newDirectoryStream(Files.createDirectories(folder), Files::isDirectory)) {
             for (Path candidate : folders) {
                 if (streams.stream().noneMatch(stream -> candidate.endsWith(stream.id()))) {
                     MoreFiles.deleteRecursively(candidate, RecursiveDeleteOption.ALLOW_INSECURE);

@@ -178,7 +178,9 @@ final class TargetSession implements AutoCloseable {
 
     private static long latestMillis(@Nullable Object reply) throws IOException {
         List<?> time = list(reply);
-        return Long.parseLong(text(time.get(0))) * 1000 + Long.parseLong(text(time.get(1))) / 1000 + MurmurTarget.CLOCK_DRIFT_MILLIS;
+        return Long.parseLong(text(time.get(0))) * 1000
+                + Long.parseLong(text(time.get(1))) / 1000
+                + MurmurTarget.CLOCK_DRIFT_MILLIS;
     }
 
     @Override

@@ -142,10 +142,12 @@ public final class RedisDataset implements Dataset {
         ownerFirst.sort(Comparator.comparing(shard -> !shard.slots().get(slot)));
         for (Shard shard : ownerFirst) {
             for (int database : keyCounts(shard.master()).keySet()) {
-                List<byte[][]> request = List.<byte[][]>of(command("CLUSTER", "GETKEYSINSLOT", slot, Integer.MAX_VALUE));
+                List<byte[][]> request =
+                        List.<byte[][]>of(command("CLUSTER", "GETKEYSINSLOT", slot, Integer.MAX_VALUE));
                 List<?> names = connections.run(
                         shard.master(),
-                        connection -> list(pipeline(connection, database, request).getFirst()));
+                        connection ->
+                                list(pipeline(connection, database, request).getFirst()));
                 passIncluded(database, names, handler);
             }
         }
@@ -194,8 +196,9 @@ public final class RedisDataset implements Dataset {
 
     private static void checkSupported(int database) throws MigrationException {
         if (database >= Database.COUNT) {
-            throw new MigrationException("the source has keys in database " + database + ", but Murmur has only the"
-                    + " databases 0 to " + (Database.COUNT - 1) + ". Move the keys, or add --skip-database " + database);
+            throw new MigrationException(
+                    "the source has keys in database " + database + ", but Murmur has only the" + " databases 0 to "
+                            + (Database.COUNT - 1) + ". Move the keys, or add --skip-database " + database);
         }
     }
 
@@ -215,7 +218,7 @@ public final class RedisDataset implements Dataset {
     private Map<DatabaseKey, Long> sizes(List<DatabaseKey> keys) throws IOException {
         Map<DatabaseKey, Long> sizes = new HashMap<>();
         route(keys, (route, routed) -> {
-            List<@Nullable Object> replies = 
+            List<@Nullable Object> replies =
                     runEach(route, Lists.transform(routed, key -> command("MEMORY", "USAGE", key.name())));
             for (int i = 0; i < routed.size(); i++) {
                 if (replies.get(i) instanceof Long size) {
@@ -328,7 +331,8 @@ public final class RedisDataset implements Dataset {
             checkSupported(key.database());
             try {
                 RedisValue value = DumpPayload.readTrusted(payload);
-                return new KeyState(key, value, expiresAtMillis == NO_EXPIRY ? RedisValue.Field.NEVER : expiresAtMillis);
+                return new KeyState(
+                        key, value, expiresAtMillis == NO_EXPIRY ? RedisValue.Field.NEVER : expiresAtMillis);
             } catch (DumpException e) {
                 throw MigrationException.forKey(key, String.valueOf(e.getMessage()));
             }
@@ -362,7 +366,8 @@ public final class RedisDataset implements Dataset {
         List<@Nullable Object> replies = run(route, commands);
         List<Dump> dumps = new ArrayList<>();
         for (int i = 0; i < transactions.size(); i++) {
-            dumps.add(new Dump(transactions.get(i), outcome(replies.subList(i == 0 ? 0 : ends.get(i - 1), ends.get(i)))));
+            dumps.add(new Dump(
+                    transactions.get(i), outcome(replies.subList(i == 0 ? 0 : ends.get(i - 1), ends.get(i)))));
         }
         return dumps;
     }
@@ -448,7 +453,8 @@ public final class RedisDataset implements Dataset {
             return;
         }
         List<Shard> shards = source.shards();
-        Map<Route, List<DatabaseKey>> pending = group(keys, key -> new Route(owner(shards, key), key.database(), false));
+        Map<Route, List<DatabaseKey>> pending =
+                group(keys, key -> new Route(owner(shards, key), key.database(), false));
         for (int redirects = 0; !pending.isEmpty(); redirects++) {
             Map<Route, List<DatabaseKey>> redirected = new LinkedHashMap<>();
             for (Map.Entry<Route, List<DatabaseKey>> part : pending.entrySet()) {

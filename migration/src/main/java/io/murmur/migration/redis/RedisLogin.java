@@ -16,7 +16,10 @@ import redis.clients.jedis.HostAndPort;
  * @param user null for the default user
  * @param password null if the server needs none
  */
-public record RedisLogin(@Nullable SSLContext tls, @Nullable String user, @Nullable String password) {
+public record RedisLogin(
+        @Nullable SSLContext tls,
+        @Nullable String user,
+        @Nullable String password) {
     /** Plain TCP without credentials. */
     public static final RedisLogin NONE = new RedisLogin(null, null, null);
 

@@ -95,7 +95,8 @@ public final class RedisSource implements AutoCloseable {
     private void recordNodes() throws IOException {
         Set<HostAndPort> live = new HashSet<>(liveNodes());
         if (nodesFile != null && !live.equals(recordedNodes)) {
-            StateFiles.replace(nodesFile, live.stream().map(HostAndPort::toString).collect(Collectors.joining("\n")));
+            StateFiles.replace(
+                    nodesFile, live.stream().map(HostAndPort::toString).collect(Collectors.joining("\n")));
             recordedNodes = live;
         }
     }
@@ -252,7 +253,8 @@ public final class RedisSource implements AutoCloseable {
         String reply = String.valueOf(redirect.getMessage());
         HostAndPort named = HostAndPort.from(reply.substring(reply.lastIndexOf(' ') + 1));
         return clusterNodes.stream()
-                .filter(node -> node.ip().equals(named.getHost()) && node.address().getPort() == named.getPort())
+                .filter(node ->
+                        node.ip().equals(named.getHost()) && node.address().getPort() == named.getPort())
                 .map(ClusterNodeLine::address)
                 .findFirst()
                 .orElse(named.getHost().isEmpty() ? new HostAndPort(sender.getHost(), named.getPort()) : named);

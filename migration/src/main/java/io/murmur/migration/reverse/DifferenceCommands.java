@@ -174,7 +174,10 @@ final class DifferenceCommands {
         Changes<StreamId, StreamEntry> entries = difference.entries();
         require(entries.replaced().isEmpty());
         for (StreamEntry entry : entries.added()) {
-            add("XADD", Stream.concat(Stream.of(entry.id()), entry.fields().stream()).toArray());
+            add(
+                    "XADD",
+                    Stream.concat(Stream.of(entry.id()), entry.fields().stream())
+                            .toArray());
         }
         // Redis limits a group's count of read entries to the count of added ones.
         setHistory(stream.history());
@@ -202,7 +205,10 @@ final class DifferenceCommands {
     /** No command sets the times at which a consumer was last seen and active. */
     private void changeConsumers(Changes<InGroup<byte[]>, InGroup<GroupConsumer>> consumers) {
         consumers.removed().forEach(each -> changeConsumer("DELCONSUMER", each.group(), each.item()));
-        consumers.added().forEach(each -> changeConsumer("CREATECONSUMER", each.group(), each.item().name()));
+        consumers
+                .added()
+                .forEach(each -> changeConsumer(
+                        "CREATECONSUMER", each.group(), each.item().name()));
     }
 
     private void changeConsumer(String subcommand, byte[] group, byte[] consumer) {

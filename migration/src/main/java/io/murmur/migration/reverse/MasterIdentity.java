@@ -19,9 +19,31 @@ import java.util.Set;
 record MasterIdentity(String runId, String formerReplicationId, long applicationWrites, boolean wasReplica) {
     /** Common writes that a migration never sends. Blocking commands are missing, because a timeout counts as a call. */
     private static final List<String> APPLICATION_WRITES = List.of(
-            "append", "decr", "decrby", "expire", "expireat", "getdel", "getset", "hincrby", "hmset", "hsetnx", "incr",
-            "incrby", "incrbyfloat", "lmove", "ltrim", "mset", "pfadd", "psetex", "rpoplpush", "set", "setbit", "setex",
-            "setnx", "unlink", "zincrby");
+            "append",
+            "decr",
+            "decrby",
+            "expire",
+            "expireat",
+            "getdel",
+            "getset",
+            "hincrby",
+            "hmset",
+            "hsetnx",
+            "incr",
+            "incrby",
+            "incrbyfloat",
+            "lmove",
+            "ltrim",
+            "mset",
+            "pfadd",
+            "psetex",
+            "rpoplpush",
+            "set",
+            "setbit",
+            "setex",
+            "setnx",
+            "unlink",
+            "zincrby");
 
     /** Takes the fields of {@code INFO server replication stats commandstats}. */
     static MasterIdentity of(Map<String, String> info) {

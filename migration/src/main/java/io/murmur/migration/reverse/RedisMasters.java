@@ -72,7 +72,8 @@ final class RedisMasters implements AutoCloseable {
         commands.add(command("EXEC"));
         try {
             connection.call("SELECT", key.database());
-            List<?> results = checkedList(checkedList(connection.pipeline(commands)).getLast());
+            List<?> results =
+                    checkedList(checkedList(connection.pipeline(commands)).getLast());
             return RedisConnection.number(results.getFirst()) == 1;
         } catch (ErrorReplyException e) {
             LOG.info("Copying all of key {}, because {} replied '{}'", key, connection.address(), e.getMessage());

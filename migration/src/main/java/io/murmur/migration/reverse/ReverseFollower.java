@@ -388,8 +388,8 @@ public final class ReverseFollower implements Follower {
         }
         List<StoredState> states = murmur.readStored(keys.stream().distinct().toList());
         for (List<StoredState> batch : SizedBatches.of(states, StoredState::totalBytes)) {
-            Map<Boolean, List<StoredState>> byAge = batch.stream()
-                    .collect(Collectors.partitioningBy(state -> isFinished || isDelivered(state)));
+            Map<Boolean, List<StoredState>> byAge =
+                    batch.stream().collect(Collectors.partitioningBy(state -> isFinished || isDelivered(state)));
             List<StoredState> expected = new ArrayList<>(byAge.getOrDefault(true, List.of()));
             expected.addAll(write(byAge.getOrDefault(false, List.of())));
             List<KeyState> downloaded = new ArrayList<>();

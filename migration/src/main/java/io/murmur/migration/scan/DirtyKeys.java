@@ -63,7 +63,8 @@ final class DirtyKeys {
         long now = nanoClock.getAsLong();
         deferredUntilNanos.values().removeIf(until -> until - now <= 0);
         taken = new ArrayList<>();
-        Iterator<Map.Entry<DatabaseKey, Long>> changes = changedAtNanos.entrySet().iterator();
+        Iterator<Map.Entry<DatabaseKey, Long>> changes =
+                changedAtNanos.entrySet().iterator();
         while (taken.size() < maxKeys && changes.hasNext()) {
             Map.Entry<DatabaseKey, Long> change = changes.next();
             if (!deferredUntilNanos.containsKey(change.getKey())) {

@@ -124,7 +124,10 @@ final class KeyspaceSubscription implements AutoCloseable {
         if (!statistics.isAvailable()) {
             LOG.warn("{} has no INFO commandstats, so FLUSHDB, FLUSHALL and SWAPDB go unnoticed", messages.address());
         }
-        reader = Thread.ofPlatform().daemon().name("notifications-" + messages.address()).unstarted(this::pollForever);
+        reader = Thread.ofPlatform()
+                .daemon()
+                .name("notifications-" + messages.address())
+                .unstarted(this::pollForever);
     }
 
     /** Returns the setting's flags after checking them, or null if the server does not reveal them. */
@@ -136,7 +139,8 @@ final class KeyspaceSubscription implements AutoCloseable {
             return null;
         }
         if (flags != null && !(flags.contains("A") && (flags.contains("E") || flags.contains("K")))) {
-            throw notificationsAreOff(queries, "has " + SETTING + " '" + flags + "'", "'" + flags.replace("E", "") + "EA'");
+            throw notificationsAreOff(
+                    queries, "has " + SETTING + " '" + flags + "'", "'" + flags.replace("E", "") + "EA'");
         }
         return flags;
     }
@@ -220,7 +224,9 @@ final class KeyspaceSubscription implements AutoCloseable {
         poll();
         Set<SilentChange> changes = EnumSet.noneOf(SilentChange.class);
         for (SilentChange change : SilentChange.values()) {
-            if (statistics.isAvailable() ? statistics.differsIn(change.commands, earlier) : change != SilentChange.ALL_KEYS) {
+            if (statistics.isAvailable()
+                    ? statistics.differsIn(change.commands, earlier)
+                    : change != SilentChange.ALL_KEYS) {
                 changes.add(change);
             }
         }

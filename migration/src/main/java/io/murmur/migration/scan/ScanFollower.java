@@ -156,7 +156,9 @@ public final class ScanFollower implements Follower {
         origin.readInBatches(List.copyOf(keys), states -> {
             check();
             if (hasFullCopy) {
-                write(states.stream().filter(state -> dirty.contains(state.key())).toList());
+                write(states.stream()
+                        .filter(state -> dirty.contains(state.key()))
+                        .toList());
                 inspector.accept(states);
             }
         });

@@ -66,7 +66,9 @@ public final class RespMetadata implements Metadata {
     @Override
     public List<DatabaseKey> missing(List<DatabaseKey> keys) throws IOException {
         Map<DatabaseKey, List<?>> replies = query(keys, key -> List.<byte[][]>of(command("EXISTS", key.name())));
-        return keys.stream().filter(key -> !List.of(1L).equals(replies.get(key))).toList();
+        return keys.stream()
+                .filter(key -> !List.of(1L).equals(replies.get(key)))
+                .toList();
     }
 
     @Override
@@ -104,7 +106,9 @@ public final class RespMetadata implements Metadata {
                     case "list" -> List.of(command("LINDEX", key, 0), command("LINDEX", key, -1));
                     case "zset" -> List.of(command("ZRANGE", key, 0, 0), command("ZRANGE", key, -1, -1));
                     case "stream" ->
-                        List.of(command("XRANGE", key, "-", "+", "COUNT", 1), command("XREVRANGE", key, "+", "-", "COUNT", 1));
+                        List.of(
+                                command("XRANGE", key, "-", "+", "COUNT", 1),
+                                command("XREVRANGE", key, "+", "-", "COUNT", 1));
                     default -> List.<byte[][]>of();
                 });
         return commands;
@@ -121,8 +125,8 @@ public final class RespMetadata implements Metadata {
      * Runs some commands for each key, in one pipeline per server and database. Omits the keys that get an error, which
      * usually means that their slot has moved, their type has changed, or their database does not exist.
      */
-    private Map<DatabaseKey, List<?>> query(Collection<DatabaseKey> keys, Function<DatabaseKey, List<byte[][]>> commands)
-            throws IOException {
+    private Map<DatabaseKey, List<?>> query(
+            Collection<DatabaseKey> keys, Function<DatabaseKey, List<byte[][]>> commands) throws IOException {
         Map<DatabaseKey, List<?>> replies = new HashMap<>();
         for (Server server : servers()) {
             Map<Integer, List<DatabaseKey>> byDatabase = keys.stream()
@@ -176,7 +180,8 @@ public final class RespMetadata implements Metadata {
     }
 
     private List<Server> servers() throws IOException {
-        if (servers.isEmpty() || !servers.stream().allMatch(server -> server.connection().isOpen())) {
+        if (servers.isEmpty()
+                || !servers.stream().allMatch(server -> server.connection().isOpen())) {
             close();
             try {
                 connector.connect(servers);

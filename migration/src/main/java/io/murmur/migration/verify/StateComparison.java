@@ -100,7 +100,9 @@ final class StateComparison {
                         ((RedisValue.SortedMembers) actual).members(),
                         RedisValue.ScoredMember::member,
                         member -> false,
-                        (left, right) -> left.score() == right.score() ? null : unequal("the score", left.score(), right.score()));
+                        (left, right) -> left.score() == right.score()
+                                ? null
+                                : unequal("the score", left.score(), right.score()));
             case RedisValue.Fields hash ->
                 byName(
                         "field",
@@ -165,7 +167,13 @@ final class StateComparison {
                 unequal("the last ID", left.lastId(), right.lastId()),
                 unequal("the greatest deleted ID", left.maxDeletedId(), right.maxDeletedId()),
                 unequal("the number of added entries", left.entriesAdded(), right.entriesAdded()),
-                byName("group", expected.groups(), actual.groups(), RedisValue.Group::name, group -> false, this::groups));
+                byName(
+                        "group",
+                        expected.groups(),
+                        actual.groups(),
+                        RedisValue.Group::name,
+                        group -> false,
+                        this::groups));
     }
 
     private @Nullable String groups(RedisValue.Group expected, RedisValue.Group actual) {

@@ -98,7 +98,8 @@ public final class Verifier {
      * @param onChanging receives the keys that could not be compared, because they keep changing
      */
     public void compareAll(Consumer<DatabaseKey> onChanging) throws IOException, InterruptedException {
-        clockOffsetMillis = Math.max(origin.metadata().clockOffsetMillis(), replica.metadata().clockOffsetMillis());
+        clockOffsetMillis = Math.max(
+                origin.metadata().clockOffsetMillis(), replica.metadata().clockOffsetMillis());
         printedNanos = System.nanoTime();
         origin.dataset().scan(scanned -> {
             keys += scanned.size();
@@ -139,7 +140,10 @@ public final class Verifier {
             follower.run(paused -> paused.inspect(List.copyOf(suspects), states -> {
                 found.putAll(mismatches(states));
                 if (repairs) {
-                    replica.dataset().write(states.stream().filter(state -> found.containsKey(state.key())).toList());
+                    replica.dataset()
+                            .write(states.stream()
+                                    .filter(state -> found.containsKey(state.key()))
+                                    .toList());
                 }
                 states.forEach(state -> suspects.remove(state.key()));
             }));
@@ -151,9 +155,12 @@ public final class Verifier {
 
     /** Reads keys from the replica, and describes those that do not have the expected states. */
     private Map<DatabaseKey, String> mismatches(List<KeyState> expected) throws IOException, InterruptedException {
-        List<KeyState> actual = replica.dataset().read(expected.stream().map(KeyState::key).toList());
+        List<KeyState> actual =
+                replica.dataset().read(expected.stream().map(KeyState::key).toList());
         StateComparison comparison = new StateComparison(
-                origin.name(), replica.name(), System.currentTimeMillis() + clockOffsetMillis + MurmurTarget.CLOCK_DRIFT_MILLIS);
+                origin.name(),
+                replica.name(),
+                System.currentTimeMillis() + clockOffsetMillis + MurmurTarget.CLOCK_DRIFT_MILLIS);
         Map<DatabaseKey, String> mismatches = new LinkedHashMap<>();
         for (int i = 0; i < expected.size(); i++) {
             String difference = comparison.difference(expected.get(i), actual.get(i));
@@ -172,7 +179,9 @@ public final class Verifier {
     public List<DatabaseKey> compareQuickly(List<DatabaseKey> changed) throws IOException, InterruptedException {
         Map<DatabaseKey, String> large = origin.metadata().summarizeLarge(changed);
         List<DatabaseKey> mismatched = unequalSummaries(large);
-        mismatched.addAll(compareValues(changed.stream().filter(key -> !large.containsKey(key)).toList()).keySet());
+        mismatched.addAll(compareValues(
+                        changed.stream().filter(key -> !large.containsKey(key)).toList())
+                .keySet());
         return mismatched;
     }
 
@@ -188,7 +197,8 @@ public final class Verifier {
         return large;
     }
 
-    private Map<DatabaseKey, String> compareValues(List<DatabaseKey> compared) throws IOException, InterruptedException {
+    private Map<DatabaseKey, String> compareValues(List<DatabaseKey> compared)
+            throws IOException, InterruptedException {
         Map<DatabaseKey, String> mismatches = new LinkedHashMap<>();
         for (List<DatabaseKey> batch : Lists.partition(compared, BATCH_KEYS)) {
             origin.dataset().readInBatches(batch, states -> mismatches.putAll(mismatches(states)));

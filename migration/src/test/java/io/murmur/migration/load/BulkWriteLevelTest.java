@@ -25,7 +25,12 @@ class BulkWriteLevelTest {
                 .toList();
         CacheSettings cache =
                 new CacheSettings("cache", 3, Consistency.ONE, Consistency.parse(ofCache), Durability.FSYNC, null);
-        Ring ring = new Ring(1, 1, 3, members, List.of(members.stream().map(Member::id).toList()))
+        Ring ring = new Ring(
+                        1,
+                        1,
+                        3,
+                        members,
+                        List.of(members.stream().map(Member::id).toList()))
                 .withCaches(List.of(cache), List.of());
 
         assertThat(BulkEntryWriter.level(ring, "cache")).isEqualTo(ConsistencyLevel.parse(expected));

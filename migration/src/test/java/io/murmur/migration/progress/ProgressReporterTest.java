@@ -50,15 +50,20 @@ class ProgressReporterTest {
             progress = copying(1);
             reporter.sample(1);
         }
-        assertThat(text.toString()).contains("\r", "copying: 0 of", "copying: 1 of").doesNotContain("\n");
+        assertThat(text.toString())
+                .contains("\r", "copying: 0 of", "copying: 1 of")
+                .doesNotContain("\n");
     }
 
     @Test
     void servesMetrics() throws IOException {
         progress = copying(20);
         try (ProgressReporter reporter = reporter(false);
-                MigrationMetricsServer server = new MigrationMetricsServer(new InetSocketAddress("localhost", 0), reporter);
-                InputStream in = URI.create("http://localhost:" + server.port() + "/metrics").toURL().openStream()) {
+                MigrationMetricsServer server =
+                        new MigrationMetricsServer(new InetSocketAddress("localhost", 0), reporter);
+                InputStream in = URI.create("http://localhost:" + server.port() + "/metrics")
+                        .toURL()
+                        .openStream()) {
             assertThat(new String(in.readAllBytes(), UTF_8).lines())
                     .contains(
                             "murmur_migration_phase{phase=\"copying\"} 1",

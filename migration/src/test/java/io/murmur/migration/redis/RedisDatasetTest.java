@@ -63,11 +63,16 @@ class RedisDatasetTest {
 
     @Test
     void readsMoreElementsThanRestoreAccepts() throws Exception {
-        client.call("EVAL", "local t = {} for i = 1, 4096 do t[i] = 'x' end"
-                + " for i = 1, 257 do redis.call('RPUSH', 'list', unpack(t)) end", "0");
+        client.call(
+                "EVAL",
+                "local t = {} for i = 1, 4096 do t[i] = 'x' end"
+                        + " for i = 1, 257 do redis.call('RPUSH', 'list', unpack(t)) end",
+                "0");
         RedisValue value = dataset.read(List.of(key(0, "list"))).getFirst().value();
-        assertThat(value).isInstanceOfSatisfying(RedisValue.Elements.class, list ->
-                assertThat(list.elements().size()).isEqualTo(257 * 4096));
+        assertThat(value)
+                .isInstanceOfSatisfying(
+                        RedisValue.Elements.class,
+                        list -> assertThat(list.elements().size()).isEqualTo(257 * 4096));
     }
 
     @Test

@@ -90,7 +90,8 @@ class DifferenceCommandsTest {
         DatabaseKey copied = new DatabaseKey(0, "copied".getBytes(UTF_8));
         try (RedisDeployment server = RedisDeployment.of(release, folder).standalone();
                 RedisSource source = new RedisSource(new HostAndPort("127.0.0.1", server.master()), RedisLogin.NONE);
-                RedisConnection connection = source.connect(source.shards().getFirst().master());
+                RedisConnection connection =
+                        source.connect(source.shards().getFirst().master());
                 RedisDataset redis = new RedisDataset(source, KeyFilter.ALL);
                 RedisMasters masters = new RedisMasters(source)) {
             masters.refresh();
@@ -198,15 +199,14 @@ class DifferenceCommandsTest {
 
     private TypedValue change(Type type, @Nullable TypedValue value, int count) {
         Cell.Live cell = value == null ? null : cell(value);
-        StoredCollection collection =
-                switch (type) {
-                    case HASH -> HashFields.of(cell, NOW, pages);
-                    case SET -> MemberSet.of(cell, NOW, pages);
-                    case SORTED_SET -> ScoredMembers.of(cell, NOW, pages);
-                    case LIST -> ElementList.of(cell, NOW, pages);
-                    case STRING -> StringValue.of(cell, pages);
-                    case STREAM -> EntryStream.of(cell, NOW, pages);
-                };
+        StoredCollection collection = switch (type) {
+            case HASH -> HashFields.of(cell, NOW, pages);
+            case SET -> MemberSet.of(cell, NOW, pages);
+            case SORTED_SET -> ScoredMembers.of(cell, NOW, pages);
+            case LIST -> ElementList.of(cell, NOW, pages);
+            case STRING -> StringValue.of(cell, pages);
+            case STREAM -> EntryStream.of(cell, NOW, pages);
+        };
         for (int i = 0; i < count; i++) {
             changeOnce(collection, collection.size() < 100 || random.nextBoolean());
         }
@@ -218,7 +218,8 @@ class DifferenceCommandsTest {
     private void changeOnce(StoredCollection collection, boolean adds) {
         BinaryString name = word("name:" + random.nextInt(400));
         switch (collection) {
-            case HashFields hash when adds ->
+            case HashFields hash
+            when adds ->
                 hash.put(
                         name,
                         value().bytes(),
@@ -226,7 +227,8 @@ class DifferenceCommandsTest {
             case HashFields hash -> hash.remove(name);
             case MemberSet set when adds -> set.add(name);
             case MemberSet set -> set.remove(name);
-            case ScoredMembers scores when adds ->
+            case ScoredMembers scores
+            when adds ->
                 scores.put(
                         name,
                         random.nextInt(20) == 0

@@ -78,7 +78,10 @@ class StateComparisonTest {
                 arguments("an expired key", text("a", PASSED), ABSENT),
                 arguments("a set of expired members", set(PASSED, "a"), ABSENT),
                 arguments("a hash of expired fields", hash(field("a", "1", PASSED)), ABSENT),
-                arguments("an expired field", hash(field("b", "1", NEVER), field("a", "1", PASSED)), hash(field("b", "1", NEVER))),
+                arguments(
+                        "an expired field",
+                        hash(field("b", "1", NEVER), field("a", "1", PASSED)),
+                        hash(field("b", "1", NEVER))),
                 arguments("counts and times of deliveries", groups(group(1, 5, "c", 1)), groups(group(1, 6, "c", 1))));
     }
 
@@ -93,7 +96,8 @@ class StateComparisonTest {
     void ignoresIdleConsumerThatWasNotReplicated() {
         RedisValue.Group withoutConsumers = new RedisValue.Group(bytes("g"), id(1), 0, List.of(), List.of());
 
-        assertThat(comparison.difference(groups(group(1, 0, "c")), groups(withoutConsumers))).isNull();
+        assertThat(comparison.difference(groups(group(1, 0, "c")), groups(withoutConsumers)))
+                .isNull();
     }
 
     private static byte[] bytes(String text) {
@@ -117,11 +121,14 @@ class StateComparisonTest {
     }
 
     private static KeyState list(String... elements) {
-        return state(new RedisValue.Elements(Stream.of(elements).map(StateComparisonTest::bytes).toList()));
+        return state(new RedisValue.Elements(
+                Stream.of(elements).map(StateComparisonTest::bytes).toList()));
     }
 
     private static KeyState set(long expiresAtMillis, String... members) {
-        return state(new RedisValue.Members(Stream.of(members).map(member -> new RedisValue.Member(bytes(member), expiresAtMillis)).toList()));
+        return state(new RedisValue.Members(Stream.of(members)
+                .map(member -> new RedisValue.Member(bytes(member), expiresAtMillis))
+                .toList()));
     }
 
     private static KeyState zset(String member, double score) {
@@ -152,6 +159,8 @@ class StateComparisonTest {
                 id(lastDelivered),
                 activity,
                 List.of(new GroupConsumer(bytes(consumer), activity, activity)),
-                Arrays.stream(pending).mapToObj(entry -> new PendingEntry(id(entry), bytes(consumer), activity, activity)).toList());
+                Arrays.stream(pending)
+                        .mapToObj(entry -> new PendingEntry(id(entry), bytes(consumer), activity, activity))
+                        .toList());
     }
 }

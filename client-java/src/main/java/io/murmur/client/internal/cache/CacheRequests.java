@@ -115,8 +115,9 @@ public final class CacheRequests {
         if (options.tagNames().isEmpty()) {
             return NO_TAGS;
         }
-        List<CompletableFuture<TagGeneration>> tags =
-                options.tagNames().stream().map(tag -> acquireTag(tag, options, wireTtl)).toList();
+        List<CompletableFuture<TagGeneration>> tags = options.tagNames().stream()
+                .map(tag -> acquireTag(tag, options, wireTtl))
+                .toList();
         return CompletableFuture.allOf(tags.toArray(CompletableFuture<?>[]::new))
                 .thenApply(ignored -> tags.stream().map(CompletableFuture::join).toList());
     }
@@ -125,8 +126,8 @@ public final class CacheRequests {
         // Prefer the first replica, so that concurrent writers of a new tag share one Paxos round.
         PendingCall call = call(
                 TagRecord.key(name, tag),
-                (id, epoch, deadline, origin) -> new ClientRequest.AcquireTag(
-                        id, epoch, deadline, name, tag, wireTtl, options.wireLevel()),
+                (id, epoch, deadline, origin) ->
+                        new ClientRequest.AcquireTag(id, epoch, deadline, name, tag, wireTtl, options.wireLevel()),
                 false,
                 true,
                 options);

@@ -441,8 +441,9 @@ public final class Router implements Link.Listener {
      * @param isFree whether the retry cannot worsen an overload, and so bypasses the retry budget
      */
     private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
-        boolean isAllowed =
-                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || call.retriesUntilDeadline() || retryBudget.tryAcquire());
+        boolean isAllowed = !closed
+                && call.nanosLeft(clock.monotonicNanos()) > afterNanos
+                && (isFree || call.retriesUntilDeadline() || retryBudget.tryAcquire());
         if (isAllowed) {
             retries.incrementAndGet();
         }

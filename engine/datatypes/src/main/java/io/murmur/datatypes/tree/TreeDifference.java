@@ -118,7 +118,11 @@ public final class TreeDifference {
             }
             for (PageSlice part : subtract(slice, otherSlices.getOrDefault(slice.page(), List.of()))) {
                 if (pages.isInMemory(part.page())) {
-                    expand(part, contents.computeIfAbsent(part.page(), name -> runsOf(pages.get(name).node())), lower);
+                    expand(
+                            part,
+                            contents.computeIfAbsent(
+                                    part.page(), name -> runsOf(pages.get(name).node())),
+                            lower);
                 } else {
                     missing.add(part.page());
                 }

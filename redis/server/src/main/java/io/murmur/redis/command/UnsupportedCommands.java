@@ -27,9 +27,7 @@ final class UnsupportedCommands {
      * @param name the lowercase command name
      */
     static @Nullable String reason(String name) {
-        return MODULE_COMMAND.matcher(name).matches()
-                ? "Redis modules are not supported"
-                : REASON_BY_NAME.get(name);
+        return MODULE_COMMAND.matcher(name).matches() ? "Redis modules are not supported" : REASON_BY_NAME.get(name);
     }
 
     private static Map<String, List<String>> namesByReason() {

@@ -188,8 +188,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     @Override
     public void stop(ClientSession session) {
-        broadcasts.remove(Objects.requireNonNull(
-                registrations.remove(session.tracking().registrationId())));
+        broadcasts.remove(
+                Objects.requireNonNull(registrations.remove(session.tracking().registrationId())));
         if (registrations.isEmpty()) {
             hasBecomeIdle.set(true);
         }
@@ -274,7 +274,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         if (tracksKeys) {
             for (byte[] bytes : command.keyArguments()) {
                 Key key = new Key(cache, bytes);
-                session.tracking().beforeRead(key, addReader(key, session.tracking().registrationId()));
+                session.tracking()
+                        .beforeRead(key, addReader(key, session.tracking().registrationId()));
             }
         }
     }

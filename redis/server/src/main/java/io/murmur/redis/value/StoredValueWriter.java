@@ -105,8 +105,11 @@ public final class StoredValueWriter {
         List<Integer> offsets = IntStream.iterate(0, from -> from < length, from -> from + STRING_CHUNK_BYTES)
                 .boxed()
                 .toList();
-        out.writeString(length, Lists.transform(offsets, from -> StringValue.of(cell, pages)
-                .read(from, Math.min(length, from + STRING_CHUNK_BYTES))));
+        out.writeString(
+                length,
+                Lists.transform(
+                        offsets,
+                        from -> StringValue.of(cell, pages).read(from, Math.min(length, from + STRING_CHUNK_BYTES))));
     }
 
     private void writeStream(ValueWriter out) throws IOException {

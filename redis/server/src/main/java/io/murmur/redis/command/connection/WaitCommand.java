@@ -87,7 +87,10 @@ public final class WaitCommand implements CommandGroup {
         check(others >= 0, error);
         long timeout = timeout(call, 3);
         checkFsynced(call.cache().name());
-        call.session().writes().latest().forEach(write -> checkFsynced(write.key().cache()));
+        call.session()
+                .writes()
+                .latest()
+                .forEach(write -> checkFsynced(write.key().cache()));
         long requiredReplicas = local == 0 && others == 0 ? -1 : others;
         IntFunction<Reply> toReply = count -> Reply.array(Reply.number(Math.min(1, count)), otherReplicas(count));
         new PendingWait(call, requiredReplicas, timeout, toReply).start();

@@ -80,10 +80,12 @@ class StreamCommandsTest {
         commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >");
         commands.execute("XDEL s 1 2 3");
         commands.keyspace.advanceClock(100);
-        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >")).isEqualTo("nil");
+        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >"))
+                .isEqualTo("nil");
         int[] atomicOperations = {0};
         commands.keyspace.beforeChange("s", 1, () -> atomicOperations[0]++);
-        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >")).isEqualTo("nil");
+        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >"))
+                .isEqualTo("nil");
         assertThat(atomicOperations).containsExactly(0);
     }
 

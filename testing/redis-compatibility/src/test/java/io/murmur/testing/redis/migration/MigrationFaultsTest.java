@@ -210,7 +210,8 @@ class MigrationFaultsTest {
     @ParameterizedTest
     @EnumSource(names = {"REDIS_7_0", "REDIS_8_8"})
     void followsClusterFailoversAndResharding(RedisRelease release) throws Exception {
-        RedisDeployment.Builder builder = release == REDIS_8_8 ? source(release).secure(ALL_PERMISSIONS) : source(release);
+        RedisDeployment.Builder builder =
+                release == REDIS_8_8 ? source(release).secure(ALL_PERMISSIONS) : source(release);
         try (MigrationRun run = run(builder.cluster(3, 1));
                 MixedWorkload workload = new MixedWorkload(run)) {
             SourceFaults faults = new SourceFaults(run.source());
@@ -316,7 +317,12 @@ class MigrationFaultsTest {
             run.follow();
             workload.catchUp();
             for (String damage : List.of(
-                    "DEL missing", "SET changed 2", "EXPIRE expiring 86400", "SET extra 1", "INCR counter:0", "LSET large:list -500 x")) {
+                    "DEL missing",
+                    "SET changed 2",
+                    "EXPIRE expiring 86400",
+                    "SET extra 1",
+                    "INCR counter:0",
+                    "LSET large:list -500 x")) {
                 murmur.call(damage.split(" "));
             }
 

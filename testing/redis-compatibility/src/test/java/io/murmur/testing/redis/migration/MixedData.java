@@ -27,8 +27,8 @@ final class MixedData {
     static final List<String> ACCOUNTS = List.of("{bank}from", "{bank}to");
 
     /** Each round of the initial data has one key for each of these templates. */
-    private static final List<String> TYPES = List.of(
-            "string", "volatile", "counter", "text", "hash", "list", "set", "zset", "stream", "other");
+    private static final List<String> TYPES =
+            List.of("string", "volatile", "counter", "text", "hash", "list", "set", "zset", "stream", "other");
 
     private static final int SLIDING_KEYS = 4;
     private static final int BATCH = 500;
@@ -96,23 +96,22 @@ final class MixedData {
     }
 
     private Write initial(String type, int n) {
-        String commands =
-                switch (type) {
-                    case "string" -> "SET $key " + value(n);
-                    case "volatile" -> "SET $key " + value(n) + " PX " + (DAY_MILLIS + n);
-                    case "counter" -> "SET $key " + n;
-                    case "text" -> "SET $key \0\377" + n;
-                    case "hash" ->
-                        "HSET $key count 0 name " + value(n) + " token t"
-                                + (hasFieldExpiry() && n % 2 == 0 ? "; HEXPIRE $key 86400 FIELDS 1 token" : "");
-                    case "list" -> "RPUSH $key a b c " + n + (n % 3 == 0 ? "; EXPIRE $key 86400" : "");
-                    case "set" -> "SADD $key 1 2 " + (n % 2 == 0 ? "3" : "a b");
-                    case "zset" -> "ZADD $key 0.1 a -inf b " + n + " c";
-                    case "stream" ->
-                        "XADD $key * n 1; XADD $key * n 2; XGROUP CREATE $key group 0;"
-                                + " XREADGROUP GROUP group first COUNT 1 STREAMS $key >";
-                    default -> other(n);
-                };
+        String commands = switch (type) {
+            case "string" -> "SET $key " + value(n);
+            case "volatile" -> "SET $key " + value(n) + " PX " + (DAY_MILLIS + n);
+            case "counter" -> "SET $key " + n;
+            case "text" -> "SET $key \0\377" + n;
+            case "hash" ->
+                "HSET $key count 0 name " + value(n) + " token t"
+                        + (hasFieldExpiry() && n % 2 == 0 ? "; HEXPIRE $key 86400 FIELDS 1 token" : "");
+            case "list" -> "RPUSH $key a b c " + n + (n % 3 == 0 ? "; EXPIRE $key 86400" : "");
+            case "set" -> "SADD $key 1 2 " + (n % 2 == 0 ? "3" : "a b");
+            case "zset" -> "ZADD $key 0.1 a -inf b " + n + " c";
+            case "stream" ->
+                "XADD $key * n 1; XADD $key * n 2; XGROUP CREATE $key group 0;"
+                        + " XREADGROUP GROUP group first COUNT 1 STREAMS $key >";
+            default -> other(n);
+        };
         return Write.of(type + ":" + n, commands);
     }
 

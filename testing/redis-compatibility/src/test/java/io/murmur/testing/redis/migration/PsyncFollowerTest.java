@@ -75,7 +75,9 @@ class PsyncFollowerTest {
     }
 
     private void followStandalone(String... options) throws Exception {
-        follow(RedisDeployment.of(RedisRelease.REDIS_8_8, folder).options(options).standalone());
+        follow(RedisDeployment.of(RedisRelease.REDIS_8_8, folder)
+                .options(options)
+                .standalone());
     }
 
     private void start(KeyFilter filter) {
@@ -154,7 +156,8 @@ class PsyncFollowerTest {
         follower.drain();
         write("EXPIRE session 600", "LMOVE jobs active LEFT LEFT", "RENAME active done");
         write("HINCRBY hash field 1", "HPERSIST hash FIELDS 1 field");
-        Await.until("the field has expired", () -> onMurmur("HEXISTS hash field").contains("0"));
+        Await.until(
+                "the field has expired", () -> onMurmur("HEXISTS hash field").contains("0"));
 
         // The stale keys of this batch are never saved.
         CompletableFuture<TransactionInterceptor.Held> held = interceptor.holdNext("LMOVE");
@@ -202,7 +205,9 @@ class PsyncFollowerTest {
     void copiesStreamThatRedisTrimsWithoutSayingHow() throws Exception {
         followStandalone("--stream-node-max-entries", "2");
 
-        write(IntStream.rangeClosed(1, 6).mapToObj(id -> "XADD s " + id + " f v").toArray(String[]::new));
+        write(IntStream.rangeClosed(1, 6)
+                .mapToObj(id -> "XADD s " + id + " f v")
+                .toArray(String[]::new));
         write("XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >", "XACK s g 2 4", "XTRIM s MINID ~ 5 ACKED");
 
         assertEqualAfterDrain(1);
@@ -263,7 +268,9 @@ class PsyncFollowerTest {
         follower.drain();
         follower.close();
         write("DEL deleted");
-        write(IntStream.range(0, 100).mapToObj(i -> "SET padding " + "x".repeat(4000)).toArray(String[]::new));
+        write(IntStream.range(0, 100)
+                .mapToObj(i -> "SET padding " + "x".repeat(4000))
+                .toArray(String[]::new));
 
         start(KeyFilter.ALL);
         while (follower.progress().fullCopies() == 0) {
@@ -294,7 +301,8 @@ class PsyncFollowerTest {
         write("SET a 1");
         follower.drain();
 
-        String offset = redis.run(redis.master(), "INFO replication").replaceAll("(?s).*master_repl_offset:(\\d+).*", "$1");
+        String offset =
+                redis.run(redis.master(), "INFO replication").replaceAll("(?s).*master_repl_offset:(\\d+).*", "$1");
 
         redis.awaitReply(redis.master(), "INFO replication", ",offset=" + (Long.parseLong(offset) - 1) + ",");
     }

@@ -76,12 +76,13 @@ final class RandomCommands {
         for (String name : actual.differingNames(expected)) {
             String key = name.substring(name.indexOf(' ') + 1);
             if (unlikeReplica.contains(name)) {
-                failures.add(KeyspaceSnapshot.printable("%s after %s".formatted(
-                                name,
-                                round.stream()
-                                        .filter(step -> step.keys().contains(key))
-                                        .map(Step::commands)
-                                        .toList()))
+                failures.add(KeyspaceSnapshot.printable("%s after %s"
+                                .formatted(
+                                        name,
+                                        round.stream()
+                                                .filter(step -> step.keys().contains(key))
+                                                .map(Step::commands)
+                                                .toList()))
                         + "\n  source  " + expected.describe(name) + "\n  replica " + replicated.describe(name)
                         + "\n  Murmur  " + actual.describe(name) + "\n");
             }

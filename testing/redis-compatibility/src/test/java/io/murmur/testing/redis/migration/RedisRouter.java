@@ -87,7 +87,8 @@ final class RedisRouter implements AutoCloseable {
         int acknowledged = 0;
         int next = 0;
         for (Write write : writes) {
-            String error = firstError(replies.subList(next, next + write.commands().size()));
+            String error =
+                    firstError(replies.subList(next, next + write.commands().size()));
             next += write.commands().size();
             if (error.isEmpty()) {
                 acknowledged++;
@@ -126,7 +127,11 @@ final class RedisRouter implements AutoCloseable {
         if (servers.isCluster()) {
             for (Object each : list(client(first).call("CLUSTER", "SLOTS"))) {
                 List<?> range = list(each);
-                Arrays.fill(masters, number(range.get(0)), number(range.get(1)) + 1, number(list(range.get(2)).get(1)));
+                Arrays.fill(
+                        masters,
+                        number(range.get(0)),
+                        number(range.get(1)) + 1,
+                        number(list(range.get(2)).get(1)));
             }
         } else if (servers.sentinelPort() != 0) {
             Object address = client(servers.sentinelPort())

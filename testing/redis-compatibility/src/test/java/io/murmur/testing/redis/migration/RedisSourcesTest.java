@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RedisDeployment;
 import io.murmur.fixtures.RedisRelease;
@@ -17,7 +18,6 @@ import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.SourcePause;
 import io.murmur.redis.rdb.RedisValue;
-import io.murmur.fixtures.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -125,14 +125,16 @@ class RedisSourcesTest {
             while (stream.read() != '$') {}
             writer.call("SET", "n", "0");
             HostAndPort master = local(redis.master());
-            long start = dataset.readAtOffsets(master, List.of(key("n"))).getFirst().offset();
+            long start =
+                    dataset.readAtOffsets(master, List.of(key("n"))).getFirst().offset();
             String increment = "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n";
 
             for (int round = 0; round < 50; round++) {
                 writer.sendRaw(increment.repeat(2000).getBytes(UTF_8));
                 RedisDataset.Reading reading =
                         dataset.readAtOffsets(master, List.of(key("n"))).getFirst();
-                RedisValue.Text count = (RedisValue.Text) reading.states().getFirst().value();
+                RedisValue.Text count =
+                        (RedisValue.Text) reading.states().getFirst().value();
                 assertThat(reading.offset() - start)
                         .isEqualTo(Long.parseLong(new String(count.bytes(), UTF_8)) * increment.length());
             }
@@ -151,7 +153,9 @@ class RedisSourcesTest {
             pause.pause(MINUTE);
             client.send("INCR", "n");
             redis.awaitReply(port, "INFO clients", "blocked_clients:1");
-            assertThat(dataset.readAtOffsets(local(port), List.of(key("n"))).getFirst().states())
+            assertThat(dataset.readAtOffsets(local(port), List.of(key("n")))
+                            .getFirst()
+                            .states())
                     .containsExactly(KeyState.absent(key("n")));
             pause.resume();
             assertThat(client.receive()).isEqualTo("1");
@@ -167,7 +171,8 @@ class RedisSourcesTest {
 
     @Test
     void namesKeyOfUnsupportedType() throws Exception {
-        try (RedisDeployment redis = RedisDeployment.of(RedisRelease.REDIS_8_8, folder).standalone();
+        try (RedisDeployment redis =
+                        RedisDeployment.of(RedisRelease.REDIS_8_8, folder).standalone();
                 RedisSource source = source(redis, redis.master());
                 RedisDataset dataset = new RedisDataset(source, KeyFilter.ALL)) {
             redis.run(redis.master(), "ARSET sparse 0 a");
@@ -226,8 +231,9 @@ class RedisSourcesTest {
     @ParameterizedTest
     @EnumSource
     void followsMovingSlotAndFailoverOfSecureCluster(RedisRelease release) throws Exception {
-        try (RedisDeployment redis =
-                        RedisDeployment.of(release, folder).secure("~* &* +@all").cluster(3, 1);
+        try (RedisDeployment redis = RedisDeployment.of(release, folder)
+                        .secure("~* &* +@all")
+                        .cluster(3, 1);
                 RedisSource source = source(redis, redis.masters().getLast());
                 RedisDataset dataset = new RedisDataset(source, KeyFilter.ALL)) {
             List<DatabaseKey> keys =
@@ -249,8 +255,10 @@ class RedisSourcesTest {
                 if (scanned.isEmpty()) {
                     redis.run(to, "CLUSTER SETSLOT " + moved.slot() + " IMPORTING " + id(redis, from));
                     redis.run(from, "CLUSTER SETSLOT " + moved.slot() + " MIGRATING " + id(redis, to));
-                    assertThat(redis.run(from, "MIGRATE 127.0.0.1 %d %s 0 20000 AUTH2 %s %s"
-                                    .formatted(to, name, RedisDeployment.USER, RedisDeployment.PASSWORD)))
+                    assertThat(redis.run(
+                                    from,
+                                    "MIGRATE 127.0.0.1 %d %s 0 20000 AUTH2 %s %s"
+                                            .formatted(to, name, RedisDeployment.USER, RedisDeployment.PASSWORD)))
                             .isEqualTo("OK");
                 }
                 scanned.addAll(batch);
@@ -265,7 +273,9 @@ class RedisSourcesTest {
                             .filter(key -> last.slots().get(key.slot()) && !key.equals(moved))
                             .toList());
             dataset.write(List.of(KeyState.absent(moved)));
-            assertThat(dataset.read(keys)).filteredOn(state -> state.value() == null).containsExactly(KeyState.absent(moved));
+            assertThat(dataset.read(keys))
+                    .filteredOn(state -> state.value() == null)
+                    .containsExactly(KeyState.absent(moved));
 
             // The last master refuses to pause, so the first one is resumed.
             redis.run(from, "ACL SETUSER " + RedisDeployment.USER + " -client|pause");
@@ -275,7 +285,8 @@ class RedisSourcesTest {
             redis.run(from, "ACL SETUSER " + RedisDeployment.USER + " +client|pause");
 
             int replica = redis.replicaOf(from);
-            assertThatThrownBy(() -> dataset.readAtOffsets(local(replica), keys)).hasMessageContaining("a master");
+            assertThatThrownBy(() -> dataset.readAtOffsets(local(replica), keys))
+                    .hasMessageContaining("a master");
             new SourcePause(source).pause(Duration.ofHours(1));
             redis.kill(from);
             awaitMaster(source, replica);

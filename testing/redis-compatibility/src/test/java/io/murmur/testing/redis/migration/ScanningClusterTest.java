@@ -70,7 +70,9 @@ class ScanningClusterTest {
                 }
                 run(redis, second, "INCR a{b}", "XREADGROUP GROUP g c STREAMS s{b} >", "HPERSIST h{b} FIELDS 1 f");
                 follower.drain();
-                assertThat(KeyspaceSnapshot.of(murmur.respPort(0)).without("murmur:migration").differences(redis.snapshot()))
+                assertThat(KeyspaceSnapshot.of(murmur.respPort(0))
+                                .without("murmur:migration")
+                                .differences(redis.snapshot()))
                         .isEmpty();
                 assertThat(follower.progress().fullCopies()).isEqualTo(1);
 
@@ -81,7 +83,9 @@ class ScanningClusterTest {
                 }
                 run(redis, replica, "DEL b{b}", "XACK s{b} g 1-1");
                 follower.drain();
-                assertThat(KeyspaceSnapshot.of(murmur.respPort(0)).without("murmur:migration").differences(redis.snapshot()))
+                assertThat(KeyspaceSnapshot.of(murmur.respPort(0))
+                                .without("murmur:migration")
+                                .differences(redis.snapshot()))
                         .isEmpty();
                 assertThat(follower.progress().fullCopies()).isEqualTo(2);
             }
