@@ -26,7 +26,7 @@ final class CutOver {
     /** Another round would not noticeably shorten the pause after a round of this length. */
     private static final Duration SHORT_ROUND = Duration.ofMillis(200);
 
-    /** The rounds end after so many in a row that were not clearly shorter than the shortest one. */
+    /** The number of consecutive rounds, none clearly shorter than the shortest, after which the rounds end. */
     private static final int MAX_ROUNDS_WITHOUT_GAIN = 5;
 
     /** The writers of an origin that cannot be paused count as stopped after this time without a change. */

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the operator has asked a migration to do.
+ * The operator's options for a migration.
  *
  * @param source identifies the Redis server in messages and in the state folder; contains no password
  * @param skippedKeys glob patterns

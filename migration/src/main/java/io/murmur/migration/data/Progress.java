@@ -3,7 +3,7 @@ package io.murmur.migration.data;
 import java.time.Duration;
 
 /**
- * What a {@link Follower} has done so far.
+ * The progress of a {@link Follower}.
  *
  * @param copiedKeys the keys that the current or last full copy has written
  * @param totalKeys an estimate of all keys of that copy, or 0 if unknown

@@ -312,7 +312,7 @@ public final class ConsumerGroup {
     }
 
     /**
-     * Makes an entry pending without a visible consumer, so that any consumer can claim it at once. Released entries
+     * Makes an entry pending without a visible consumer, so that any consumer can claim it now. Released entries
      * count as idle for longer than all others, in the order of their release.
      */
     public void release(StreamId id, long deliveryCount) {

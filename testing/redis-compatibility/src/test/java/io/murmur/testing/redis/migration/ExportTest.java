@@ -59,7 +59,7 @@ class ExportTest {
 
     private static final long YEAR_2100 = 4_102_444_800_000L;
 
-    /** More than an export reads at once. */
+    /** More than an export reads in one step. */
     private static final int ELEMENTS = 1200;
 
     /** The prefix of the three hashes whose fields expire. */

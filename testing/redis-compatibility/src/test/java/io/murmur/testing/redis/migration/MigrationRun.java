@@ -124,7 +124,7 @@ final class MigrationRun implements AutoCloseable {
     /** Waits until Murmur has received a write that this call makes on each shard of the source. */
     void catchUp() throws IOException {
         String value = Long.toString(++marker);
-        // So many keys have slots in every shard of the tests' Clusters.
+        // This number of keys has slots in every shard of the tests' Clusters.
         List<String> keys = IntStream.range(0, source.isCluster() ? 64 : 1)
                 .mapToObj(i -> "marker:" + i)
                 .toList();

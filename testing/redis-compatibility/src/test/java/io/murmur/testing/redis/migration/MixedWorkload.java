@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** An application that writes {@link MixedData} throughout a migration, and switches when it is told to. */
+/** An application that writes {@link MixedData} throughout a migration, and switches on request. */
 final class MixedWorkload implements AutoCloseable {
 
     private final MigrationRun run;

@@ -77,7 +77,7 @@ final class PacedWriter implements AutoCloseable {
         router.close();
     }
 
-    /** Stops at once, also if the server is paused. */
+    /** Stops immediately, also if the server is paused. */
     @Override
     public void close() {
         isClosed = true;
