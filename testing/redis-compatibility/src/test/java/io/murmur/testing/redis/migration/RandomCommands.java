@@ -71,6 +71,10 @@ final class RandomCommands {
         KeyspaceSnapshot expected = KeyspaceSnapshot.of(source);
         KeyspaceSnapshot replicated = KeyspaceSnapshot.of(replica);
         KeyspaceSnapshot actual = KeyspaceSnapshot.of(run.target().redisPort()).without(CHECKPOINT);
+        if (run.source().release() == RedisRelease.VALKEY_9_1) {
+            // ENTRIESREAD can claim more entries than were added. Valkey keeps that number; Redis and Murmur reduce it.
+            actual.forgetEntriesRead();
+        }
         Set<String> unlikeReplica = actual.differingNames(replicated);
         List<String> failures = new ArrayList<>();
         for (String name : actual.differingNames(expected)) {
