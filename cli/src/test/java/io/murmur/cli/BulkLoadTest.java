@@ -14,8 +14,8 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.migration.data.DatabaseKey;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.migration.load.RdbLoader;
 import io.murmur.migration.load.SavedPages;
@@ -98,7 +98,7 @@ class BulkLoadTest {
     private static void assertLoadsExactly(MurmurClient client, RespClient redis) throws Exception {
         redis.run("FLUSHDB");
         redis.run("MSET absent old expired old");
-        List<KeyState> states = new ArrayList<>(List.of(
+        List<RedisKeyState> states = new ArrayList<>(List.of(
                 state("small", hash(2, Cell.NEVER), EXPIRY_MILLIS),
                 state("medium", hash(100, Cell.NEVER), EXPIRY_MILLIS),
                 state("large", hash(1000, Cell.NEVER), EXPIRY_MILLIS),
@@ -156,7 +156,7 @@ class BulkLoadTest {
 
     @Test
     void namesTheKeyThatTheClusterRejects() {
-        List<KeyState> states =
+        List<RedisKeyState> states =
                 List.of(state("good", text("v"), Cell.NEVER), state("k".repeat(101), text("v"), Cell.NEVER));
 
         assertThatThrownBy(() -> load(client, states))
@@ -186,7 +186,7 @@ class BulkLoadTest {
         }
     }
 
-    private static void load(MurmurClient client, List<KeyState> states) throws Exception {
+    private static void load(MurmurClient client, List<RedisKeyState> states) throws Exception {
         new RdbLoader(client, data).replace(states, database -> "default");
     }
 
@@ -196,8 +196,8 @@ class BulkLoadTest {
                 .orElseThrow());
     }
 
-    private static KeyState state(String key, @Nullable RedisValue value, long expiresAtMillis) {
-        return new KeyState(new DatabaseKey(0, bytes(key)), value, expiresAtMillis);
+    private static RedisKeyState state(String key, @Nullable RedisValue value, long expiresAtMillis) {
+        return new RedisKeyState(new DatabaseKey(0, bytes(key)), value, expiresAtMillis);
     }
 
     private static RedisValue text(String text) {

@@ -11,9 +11,9 @@ import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.progress.MigrationMetricsServer;
 import io.murmur.migration.progress.MigrationOutput;
 import io.murmur.migration.progress.ProgressReporter;
@@ -149,7 +149,7 @@ public final class Migration {
             murmur.scan(keys -> murmur.write(keys.stream()
                     .filter(key -> !filter.includes(key))
                     .distinct()
-                    .map(KeyState::absent)
+                    .map(RedisKeyState::absent)
                     .toList()));
         }
     }

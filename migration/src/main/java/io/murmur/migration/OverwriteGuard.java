@@ -5,8 +5,8 @@ import io.murmur.migration.StateFolder.Start;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.model.Database;
 import java.io.IOException;
 import java.util.List;
@@ -70,7 +70,8 @@ record OverwriteGuard(
 
     private boolean hasCheckpoint() throws IOException, InterruptedException {
         try (Dataset dataset = murmur.apply(KeyFilter.ALL)) {
-            KeyState checkpoint = dataset.read(List.of(DatabaseKey.CHECKPOINT)).getFirst();
+            RedisKeyState checkpoint =
+                    dataset.read(List.of(DatabaseKey.CHECKPOINT)).getFirst();
             return checkpoint.value() != null;
         }
     }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.migration.data.Follower;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -241,7 +241,7 @@ class CutOverTest {
         assertThat(events).isEmpty();
     }
 
-    private void writeEachSecond(KeyState state) {
+    private void writeEachSecond(RedisKeyState state) {
         nanos.addAndGet(Duration.ofSeconds(1).toNanos());
         follower.write(state);
     }
@@ -264,7 +264,7 @@ class CutOverTest {
         hooks.put(
                 "drain",
                 event -> writeEachSecond(
-                        drains.incrementAndGet() == 3 ? string("late", "1") : KeyState.absent(key("expired"))));
+                        drains.incrementAndGet() == 3 ? string("late", "1") : RedisKeyState.absent(key("expired"))));
 
         assertThatThrownBy(() -> cutOver().withoutPause(Duration.ZERO)).hasMessageContaining("changes keep arriving");
 
@@ -274,7 +274,7 @@ class CutOverTest {
 
     @Test
     void wayBackSucceedsWhileKeysExpire() throws Exception {
-        hooks.put("drain", event -> writeEachSecond(KeyState.absent(key("expired"))));
+        hooks.put("drain", event -> writeEachSecond(RedisKeyState.absent(key("expired"))));
 
         cutOver().withoutPause(Duration.ZERO);
 

@@ -2,8 +2,8 @@ package io.murmur.migration;
 
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.Progress;
+import io.murmur.migration.data.RedisKeyState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -25,7 +25,7 @@ final class MemoryFollower implements Follower {
     private final MemorySide origin;
     private final MemorySide replica;
     private final Hook hook;
-    private final Queue<KeyState> stream = new ConcurrentLinkedQueue<>();
+    private final Queue<RedisKeyState> stream = new ConcurrentLinkedQueue<>();
     private final Map<DatabaseKey, Integer> omissions = new ConcurrentHashMap<>();
     private final AtomicInteger fullCopies = new AtomicInteger();
     private Consumer<DatabaseKey> listener = key -> {};
@@ -37,12 +37,12 @@ final class MemoryFollower implements Follower {
     }
 
     /** Writes to the origin, as an application does. */
-    void write(KeyState state) {
+    void write(RedisKeyState state) {
         write(state, state);
     }
 
     /** Writes to the origin, and later applies another state to the replica. */
-    void write(KeyState state, KeyState applied) {
+    void write(RedisKeyState state, RedisKeyState applied) {
         origin.put(state);
         stream.add(applied);
     }
@@ -69,7 +69,7 @@ final class MemoryFollower implements Follower {
     }
 
     private void apply() {
-        for (KeyState state = stream.poll(); state != null; state = stream.poll()) {
+        for (RedisKeyState state = stream.poll(); state != null; state = stream.poll()) {
             replica.put(state);
             listener.accept(state.key());
         }

@@ -6,7 +6,7 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.verify.Metadata;
 import io.murmur.migration.verify.MigrationSide;
 import io.murmur.redis.rdb.RedisValue;
@@ -21,7 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** One side of a migration in memory. Lists count as large values. Thread-safe. */
 final class MemorySide implements Dataset, Metadata {
-    private final Map<DatabaseKey, KeyState> states = new ConcurrentHashMap<>();
+    private final Map<DatabaseKey, RedisKeyState> states = new ConcurrentHashMap<>();
     private final Map<String, String> libraries = new ConcurrentHashMap<>();
     private final List<DatabaseKey> reads = new CopyOnWriteArrayList<>();
     private volatile Runnable afterScan = () -> {};
@@ -32,12 +32,12 @@ final class MemorySide implements Dataset, Metadata {
         return new DatabaseKey(0, name.getBytes(UTF_8));
     }
 
-    static KeyState string(String name, String value) {
-        return new KeyState(key(name), new RedisValue.Text(value.getBytes(UTF_8)), RedisValue.Field.NEVER);
+    static RedisKeyState string(String name, String value) {
+        return new RedisKeyState(key(name), new RedisValue.Text(value.getBytes(UTF_8)), RedisValue.Field.NEVER);
     }
 
-    static KeyState list(String name, int length) {
-        return new KeyState(
+    static RedisKeyState list(String name, int length) {
+        return new RedisKeyState(
                 key(name), new RedisValue.Elements(Collections.nCopies(length, new byte[1])), RedisValue.Field.NEVER);
     }
 
@@ -51,12 +51,12 @@ final class MemorySide implements Dataset, Metadata {
         return this;
     }
 
-    void put(KeyState state) {
+    void put(RedisKeyState state) {
         states.compute(state.key(), (key, old) -> state.value() == null ? null : state);
     }
 
-    KeyState get(DatabaseKey key) {
-        return states.getOrDefault(key, KeyState.absent(key));
+    RedisKeyState get(DatabaseKey key) {
+        return states.getOrDefault(key, RedisKeyState.absent(key));
     }
 
     /** Returns the keys whose values were read, in order. */
@@ -83,7 +83,7 @@ final class MemorySide implements Dataset, Metadata {
     }
 
     @Override
-    public List<KeyState> read(List<DatabaseKey> keys) {
+    public List<RedisKeyState> read(List<DatabaseKey> keys) {
         reads.addAll(keys);
         return keys.stream().map(this::get).toList();
     }
@@ -95,7 +95,7 @@ final class MemorySide implements Dataset, Metadata {
     }
 
     @Override
-    public void write(List<KeyState> written) {
+    public void write(List<RedisKeyState> written) {
         written.forEach(this::put);
     }
 

@@ -7,8 +7,8 @@ import com.google.common.base.Splitter;
 import io.murmur.migration.StateFolder.Start;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.redis.rdb.RedisValue;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,10 +21,10 @@ class OverwriteGuardTest {
     private static MemorySide side(String keys) {
         MemorySide side = new MemorySide();
         for (String name : Splitter.on(' ').omitEmptyStrings().split(keys)) {
-            KeyState state = string(name, "1");
+            RedisKeyState state = string(name, "1");
             DatabaseKey key =
                     new DatabaseKey(name.equals("db3") ? 3 : 0, state.key().name());
-            side.put(new KeyState(key, state.value(), RedisValue.Field.NEVER));
+            side.put(new RedisKeyState(key, state.value(), RedisValue.Field.NEVER));
         }
         return side;
     }

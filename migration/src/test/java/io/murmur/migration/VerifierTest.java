@@ -4,7 +4,7 @@ import static io.murmur.migration.MemorySide.key;
 import static io.murmur.migration.MemorySide.string;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.verify.Verifier;
 import io.murmur.redis.rdb.RedisValue;
 import java.time.Duration;
@@ -57,7 +57,7 @@ class VerifierTest {
         follower.drain();
         follower.write(string("changed", "2"));
         follower.write(string("created", "1"));
-        follower.write(KeyState.absent(key("deleted")));
+        follower.write(RedisKeyState.absent(key("deleted")));
 
         verifier.compareAll(key -> lines.add("changing " + key));
 
@@ -93,7 +93,7 @@ class VerifierTest {
     @Test
     void keyMayHaveExpiredOnTheServerWhoseClockIsAhead() throws Exception {
         long inAnHour = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
-        origin.put(new KeyState(key("session"), new RedisValue.Text(new byte[1]), inAnHour));
+        origin.put(new RedisKeyState(key("session"), new RedisValue.Text(new byte[1]), inAnHour));
         replica.setClockOffset(Duration.ofHours(1));
         assertThat(verifier.verify(false)).isTrue();
 

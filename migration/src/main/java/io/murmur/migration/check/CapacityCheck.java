@@ -18,7 +18,7 @@ final class CapacityCheck {
 
     private CapacityCheck() {}
 
-    /** Checks a node that will store its share of so many replicas of the keys. */
+    /** Checks a node that will store its share of the given number of replicas. */
     static void checkNode(TargetCluster.NodeResources node, int replicas, long keys, long bytes, CheckReport report) {
         double fraction = Math.min(1, node.share() * replicas);
         long data = (long) (fraction * (bytes + keys * BYTES_PER_ENTRY));

@@ -114,7 +114,7 @@ final class CommandCheck {
         return !Objects.equals(permitted.get("PSYNC"), false);
     }
 
-    /** Returns whether a user may run a command, or null if the server does not tell. */
+    /** Returns whether a user may run a command, or null if the server does not report it. */
     private static @Nullable Boolean isPermitted(RedisConnection redis, String user, String... command)
             throws IOException {
         try {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the types and sizes of the source's keys with {@code SCAN}, {@code TYPE} and {@code MEMORY USAGE}. */
 final class KeySurvey {
-    /** Of each database of each server, only so many keys are examined. */
+    /** The maximum number of keys examined in each database of each server. */
     private static final int MAX_EXAMINED_KEYS = 50_000;
 
     private static final int SCAN_COUNT = 1_000;

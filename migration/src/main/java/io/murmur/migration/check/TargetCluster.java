@@ -3,7 +3,7 @@ package io.murmur.migration.check;
 import java.util.List;
 
 /**
- * What a cluster's HTTP API reports about it.
+ * The description of a cluster from its HTTP API.
  *
  * @param id distinguishes it from other clusters with the same name
  * @param routesByPrefix the setting {@code resp.cache-by-prefix}

@@ -23,8 +23,8 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.migration.load.MurmurFailures;
@@ -66,7 +66,7 @@ public final class MurmurDataset implements Dataset {
     private List<Integer> knownDatabases = List.of();
 
     /** One state of a key, as it is stored and with all its elements. */
-    public record Download(StoredState stored, KeyState state) {}
+    public record Download(StoredState stored, RedisKeyState state) {}
 
     /**
      * Creates a dataset, without sending a request.
@@ -143,7 +143,7 @@ public final class MurmurDataset implements Dataset {
     }
 
     @Override
-    public List<KeyState> read(List<DatabaseKey> keys) throws IOException, InterruptedException {
+    public List<RedisKeyState> read(List<DatabaseKey> keys) throws IOException, InterruptedException {
         return downloadAll(readStored(keys));
     }
 
@@ -155,8 +155,8 @@ public final class MurmurDataset implements Dataset {
         }
     }
 
-    private List<KeyState> downloadAll(List<StoredState> batch) throws IOException, InterruptedException {
-        List<KeyState> states = new ArrayList<>(batch.size());
+    private List<RedisKeyState> downloadAll(List<StoredState> batch) throws IOException, InterruptedException {
+        List<RedisKeyState> states = new ArrayList<>(batch.size());
         for (StoredState stored : batch) {
             states.add(download(stored).state());
         }
@@ -197,7 +197,7 @@ public final class MurmurDataset implements Dataset {
     public Download download(StoredState stored) throws IOException, InterruptedException {
         StoredState latest = stored;
         for (int attempt = 0; attempt < MAX_READ_ATTEMPTS; attempt++) {
-            KeyState state = tryDownload(latest);
+            RedisKeyState state = tryDownload(latest);
             if (state != null) {
                 return new Download(latest, state);
             }
@@ -207,7 +207,7 @@ public final class MurmurDataset implements Dataset {
     }
 
     /** Returns a state with all its elements, or null if a page is missing, for example because the state is old. */
-    public @Nullable KeyState tryDownload(StoredState stored) throws IOException {
+    public @Nullable RedisKeyState tryDownload(StoredState stored) throws IOException {
         MemoryPages pages = new MemoryPages(TreeShape.DEFAULT, () -> new CollectionId(0, 0, 0));
         TypedValue value = stored.value();
         try {
@@ -238,7 +238,7 @@ public final class MurmurDataset implements Dataset {
     }
 
     @Override
-    public void write(List<KeyState> states) throws IOException, InterruptedException {
+    public void write(List<RedisKeyState> states) throws IOException, InterruptedException {
         try {
             loader.replace(states, target::cache);
         } catch (MurmurException e) {

@@ -16,7 +16,7 @@ import redis.clients.jedis.HostAndPort;
  * Thread-safe.
  */
 public final class MurmurTarget {
-    /** The default of {@code max-clock-drift}: by so much, a node's clock may be ahead of the one that was asked. */
+    /** The default of {@code max-clock-drift}: how far a node's clock may be ahead of the one that was asked. */
     public static final long CLOCK_DRIFT_MILLIS = 500;
 
     /** Exceeds a node's request timeout, so only a frozen node reaches it. */

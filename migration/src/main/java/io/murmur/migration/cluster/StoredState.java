@@ -7,7 +7,7 @@ import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.migration.data.DatabaseKey;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -69,10 +69,10 @@ public record StoredState(DatabaseKey key, @Nullable TypedValue value, long expi
      *
      * @param pages has all pages of the value that are not inline
      */
-    public KeyState toRedis(PageContext pages, long nowMillis) {
+    public RedisKeyState toRedis(PageContext pages, long nowMillis) {
         if (value == null || expiresAtMillis <= nowMillis) {
-            return KeyState.absent(key);
+            return RedisKeyState.absent(key);
         }
-        return new KeyState(key, RdbValueConverter.toRedis(cell(value), nowMillis, pages), keyExpiresAtMillis());
+        return new RedisKeyState(key, RdbValueConverter.toRedis(cell(value), nowMillis, pages), keyExpiresAtMillis());
     }
 }

@@ -21,13 +21,13 @@ public interface Dataset extends AutoCloseable {
     void scan(KeyHandler handler) throws IOException, InterruptedException;
 
     /** Returns the current states of keys, in the same order. Each key is read atomically. */
-    List<KeyState> read(List<DatabaseKey> keys) throws IOException, InterruptedException;
+    List<RedisKeyState> read(List<DatabaseKey> keys) throws IOException, InterruptedException;
 
     /** Like {@link #read}, but passes the states on in batches that fit in memory. */
     void readInBatches(List<DatabaseKey> keys, Follower.Inspector handler) throws IOException, InterruptedException;
 
     /** Replaces or deletes distinct keys, each atomically, and waits for the acknowledgements. */
-    void write(List<KeyState> states) throws IOException, InterruptedException;
+    void write(List<RedisKeyState> states) throws IOException, InterruptedException;
 
     @Override
     void close();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public interface Follower extends AutoCloseable {
     /** Receives the origin's states of some keys. */
     interface Inspector {
-        void accept(List<KeyState> states) throws IOException, InterruptedException;
+        void accept(List<RedisKeyState> states) throws IOException, InterruptedException;
     }
 
     /**

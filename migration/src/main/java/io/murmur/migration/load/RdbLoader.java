@@ -4,8 +4,8 @@ import io.murmur.client.CacheOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.migration.data.DatabaseKey;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.model.Database;
 import io.murmur.redis.rdb.RdbFile;
 import io.murmur.redis.rdb.RedisValue;
@@ -158,14 +158,15 @@ public final class RdbLoader {
      * @param caches returns the cache of a database
      * @throws MigrationException if a value cannot be stored
      */
-    public void replace(List<KeyState> states, IntFunction<String> caches) throws IOException, InterruptedException {
+    public void replace(List<RedisKeyState> states, IntFunction<String> caches)
+            throws IOException, InterruptedException {
         Map<String, Integer> databases = new HashMap<>();
         BulkEntryWriter writer = new BulkEntryWriter(client, rejection -> {
             int database = Objects.requireNonNull(databases.get(rejection.cache()));
             throw MigrationException.forKey(new DatabaseKey(database, rejection.key()), rejection.reason());
         });
         try (ValueLoader values = new ValueLoader(writer, tempFolder, true)) {
-            for (KeyState state : states) {
+            for (RedisKeyState state : states) {
                 String cache = caches.apply(state.key().database());
                 if (databases.put(cache, state.key().database()) == null) {
                     requireCache(cache);

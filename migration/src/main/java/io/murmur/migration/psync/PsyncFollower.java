@@ -6,9 +6,9 @@ import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
@@ -243,9 +243,9 @@ public final class PsyncFollower implements Follower {
     }
 
     /** Writes the current states of stale keys to Murmur. */
-    private void write(Run current, List<KeyState> states) throws IOException, InterruptedException {
+    private void write(Run current, List<RedisKeyState> states) throws IOException, InterruptedException {
         replica.write(states);
-        for (KeyState copied : states) {
+        for (RedisKeyState copied : states) {
             current.state().staleKeys().copied(copied);
             listener.accept(copied.key());
         }
@@ -436,7 +436,7 @@ public final class PsyncFollower implements Follower {
         }
     }
 
-    /** Tells when a periodic task should run. */
+    /** Schedules a periodic task on the calling thread. */
     private static final class Interval {
         private final Duration period;
         private long lastNanos = System.nanoTime();

@@ -2,7 +2,7 @@ package io.murmur.migration.psync;
 
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class StaleKeys {
     }
 
     /** Records that a key was copied as of the last applied command. */
-    void copied(KeyState state) {
+    void copied(RedisKeyState state) {
         keys.remove(state.key());
         size = keys.size();
         expiries.remove(state.key());

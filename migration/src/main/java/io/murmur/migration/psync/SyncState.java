@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 import redis.clients.jedis.HostAndPort;
 
 /**
- * What a follower needs to resume, from one full copy until the next: the shards' streams and the stale keys.
+ * The state for resuming a follower, from one full copy until the next: the shards' streams and the stale keys.
  *
  * <p>It is saved only occasionally, so the saved positions are usually before the checkpoint in Murmur. The logs keep
  * the commands in between, from which {@link StreamApplier#recover} derives the rest. Only the accessors are

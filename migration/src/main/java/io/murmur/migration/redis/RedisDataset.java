@@ -12,8 +12,8 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.redis.RedisSource.Shard;
 import io.murmur.model.Database;
@@ -69,7 +69,7 @@ public final class RedisDataset implements Dataset {
     private final long maxRestoreBytes;
 
     /** The states that keys had when their master was at an offset of its replication stream. */
-    public record Reading(String replicationId, long offset, List<KeyState> states) {}
+    public record Reading(String replicationId, long offset, List<RedisKeyState> states) {}
 
     /**
      * A database on a server.
@@ -234,8 +234,8 @@ public final class RedisDataset implements Dataset {
 
     /** Holds all values in memory. {@link #inBatches} divides keys whose values may be large. */
     @Override
-    public List<KeyState> read(List<DatabaseKey> keys) throws IOException {
-        Map<DatabaseKey, KeyState> states = new HashMap<>();
+    public List<RedisKeyState> read(List<DatabaseKey> keys) throws IOException {
+        Map<DatabaseKey, RedisKeyState> states = new HashMap<>();
         route(keys, (route, routed) -> {
             Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
             // A transaction with several keys fails while only some of them have moved.
@@ -249,7 +249,7 @@ public final class RedisDataset implements Dataset {
             return errors;
         });
         return keys.stream()
-                .map(key -> Objects.requireNonNullElseGet(states.get(key), () -> KeyState.absent(key)))
+                .map(key -> Objects.requireNonNullElseGet(states.get(key), () -> RedisKeyState.absent(key)))
                 .toList();
     }
 
@@ -278,7 +278,11 @@ public final class RedisDataset implements Dataset {
                     if (!isMissingDatabase(error)) {
                         throw error.explain(master);
                     }
-                    add(readings, master, info(master, "replication"), Lists.transform(dump.keys(), KeyState::absent));
+                    add(
+                            readings,
+                            master,
+                            info(master, "replication"),
+                            Lists.transform(dump.keys(), RedisKeyState::absent));
                 } else {
                     add(readings, master, fields(list(dump.reply()).getFirst()), dump.states());
                 }
@@ -292,7 +296,7 @@ public final class RedisDataset implements Dataset {
     }
 
     private static void add(
-            Map<Long, Reading> readings, HostAndPort master, Map<String, String> info, List<KeyState> states)
+            Map<Long, Reading> readings, HostAndPort master, Map<String, String> info, List<RedisKeyState> states)
             throws IOException {
         checkMaster(master, info);
         String id = Objects.requireNonNull(info.get("master_replid"));
@@ -312,9 +316,9 @@ public final class RedisDataset implements Dataset {
 
     /** The first error of a transaction, or else its replies, which end with a payload and a time for each key. */
     private record Dump(List<DatabaseKey> keys, @Nullable Object reply) {
-        List<KeyState> states() throws IOException {
+        List<RedisKeyState> states() throws IOException {
             List<?> replies = list(reply);
-            List<KeyState> states = new ArrayList<>(keys.size());
+            List<RedisKeyState> states = new ArrayList<>(keys.size());
             int next = replies.size() - 2 * keys.size();
             for (DatabaseKey key : keys) {
                 states.add(state(key, (byte[]) replies.get(next), number(replies.get(next + 1))));
@@ -323,15 +327,15 @@ public final class RedisDataset implements Dataset {
             return states;
         }
 
-        private static KeyState state(DatabaseKey key, byte @Nullable [] payload, long expiresAtMillis)
+        private static RedisKeyState state(DatabaseKey key, byte @Nullable [] payload, long expiresAtMillis)
                 throws MigrationException {
             if (payload == null || expiresAtMillis == NO_KEY) {
-                return KeyState.absent(key);
+                return RedisKeyState.absent(key);
             }
             checkSupported(key.database());
             try {
                 RedisValue value = DumpPayload.readTrusted(payload);
-                return new KeyState(
+                return new RedisKeyState(
                         key, value, expiresAtMillis == NO_EXPIRY ? RedisValue.Field.NEVER : expiresAtMillis);
             } catch (DumpException e) {
                 throw MigrationException.forKey(key, String.valueOf(e.getMessage()));
@@ -386,14 +390,14 @@ public final class RedisDataset implements Dataset {
 
     /** Deleting a key in a database that does not exist has no effect. */
     @Override
-    public void write(List<KeyState> states) throws IOException {
-        Map<DatabaseKey, KeyState> byKey = Maps.uniqueIndex(states, KeyState::key);
+    public void write(List<RedisKeyState> states) throws IOException {
+        Map<DatabaseKey, RedisKeyState> byKey = Maps.uniqueIndex(states, RedisKeyState::key);
         route(byKey.keySet(), (route, keys) -> {
             RdbDialect dialect = RdbDialect.of(info(route.server(), "server"));
             Map<DatabaseKey, ErrorReplyException> errors = new HashMap<>();
             Map<DatabaseKey, byte[][]> commands = new LinkedHashMap<>();
             for (DatabaseKey key : keys) {
-                KeyState state = Objects.requireNonNull(byKey.get(key));
+                RedisKeyState state = Objects.requireNonNull(byKey.get(key));
                 if (state.estimateBytes() > maxRestoreBytes && StepwiseRestore.supports(state, dialect)) {
                     writeInSteps(route, state, dialect);
                 } else {
@@ -412,7 +416,7 @@ public final class RedisDataset implements Dataset {
         });
     }
 
-    private static byte[][] writeCommand(KeyState state, RdbDialect dialect) throws MigrationException {
+    private static byte[][] writeCommand(RedisKeyState state, RdbDialect dialect) throws MigrationException {
         RedisValue value = state.value();
         if (value == null) {
             return command("DEL", state.key().name());
@@ -427,7 +431,7 @@ public final class RedisDataset implements Dataset {
     }
 
     /** Fails instead of following a redirection, because {@code RENAME} is impossible in a slot that is moving. */
-    private void writeInSteps(Route route, KeyState state, RdbDialect dialect) throws IOException {
+    private void writeInSteps(Route route, RedisKeyState state, RdbDialect dialect) throws IOException {
         // A new connection in the middle could lead to a server that has lost the first steps.
         try (RedisConnection connection = source.connect(route.server())) {
             select(connection, route.database());
@@ -438,7 +442,7 @@ public final class RedisDataset implements Dataset {
         }
     }
 
-    private static void checkStorable(KeyState state, Route route, ErrorReplyException error)
+    private static void checkStorable(RedisKeyState state, Route route, ErrorReplyException error)
             throws MigrationException {
         if (error.hasCode("ERR") && state.value() != null) {
             throw MigrationException.forKey(state.key(), route.server() + " replied '" + error.getMessage() + "'");

@@ -10,7 +10,7 @@ import com.google.common.primitives.Chars;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.model.Slots;
 import io.murmur.redis.rdb.DumpPayload;
 import io.murmur.redis.rdb.RdbDialect;
@@ -33,11 +33,11 @@ final class StepwiseRestore {
     private static final Duration TEMPORARY_TTL = Duration.ofHours(1);
 
     private final RedisConnection connection;
-    private final KeyState state;
+    private final RedisKeyState state;
     private final byte[] temporary;
     private final List<byte[][]> unsent = new ArrayList<>();
 
-    StepwiseRestore(RedisConnection connection, KeyState state) {
+    StepwiseRestore(RedisConnection connection, RedisKeyState state) {
         this.connection = connection;
         this.state = state;
         this.temporary = Bytes.concat(
@@ -47,7 +47,7 @@ final class StepwiseRestore {
     }
 
     /** Returns whether commands can build the value. */
-    static boolean supports(KeyState state, RdbDialect dialect) {
+    static boolean supports(RedisKeyState state, RdbDialect dialect) {
         return switch (state.value()) {
             case null -> false;
             case RedisValue.Text ignored -> false;

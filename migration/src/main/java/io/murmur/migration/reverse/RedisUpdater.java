@@ -13,7 +13,7 @@ import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.migration.cluster.MurmurDataset;
 import io.murmur.migration.cluster.StoredState;
 import io.murmur.migration.data.DatabaseKey;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.model.Cell;
@@ -64,7 +64,7 @@ final class RedisUpdater {
      */
     List<StoredState> write(List<StoredState> batch) throws IOException, InterruptedException {
         List<StoredState> written = new ArrayList<>();
-        List<KeyState> replacements = new ArrayList<>();
+        List<RedisKeyState> replacements = new ArrayList<>();
         for (StoredState state : batch) {
             TypedValue before = roots.asMap().remove(state.key());
             if (before != null && trySendDifference(before, state)) {

@@ -11,9 +11,9 @@ import io.murmur.migration.cluster.StoredState;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.data.StateFiles;
 import io.murmur.migration.redis.RedisConnection;
@@ -392,9 +392,9 @@ public final class ReverseFollower implements Follower {
                     batch.stream().collect(Collectors.partitioningBy(state -> isFinished || isDelivered(state)));
             List<StoredState> expected = new ArrayList<>(byAge.getOrDefault(true, List.of()));
             expected.addAll(write(byAge.getOrDefault(false, List.of())));
-            List<KeyState> downloaded = new ArrayList<>();
+            List<RedisKeyState> downloaded = new ArrayList<>();
             for (StoredState state : expected) {
-                KeyState complete = murmur.tryDownload(state);
+                RedisKeyState complete = murmur.tryDownload(state);
                 if (complete != null) {
                     downloaded.add(complete);
                 }

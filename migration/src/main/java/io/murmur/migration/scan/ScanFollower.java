@@ -9,9 +9,9 @@ import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Dataset;
 import io.murmur.migration.data.Follower;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
@@ -58,8 +58,8 @@ public final class ScanFollower implements Follower {
 
     private static final int DEFERRAL_FACTOR = 9;
 
-    private static final KeyState CHECKPOINT =
-            new KeyState(DatabaseKey.CHECKPOINT, new RedisValue.Text("scan".getBytes(UTF_8)), RedisValue.Field.NEVER);
+    private static final RedisKeyState CHECKPOINT = new RedisKeyState(
+            DatabaseKey.CHECKPOINT, new RedisValue.Text("scan".getBytes(UTF_8)), RedisValue.Field.NEVER);
 
     /** Replaces the function libraries that were copied before. */
     interface LibraryWriter {
@@ -174,7 +174,7 @@ public final class ScanFollower implements Follower {
         try (Metadata metadata = RespMetadata.of(source)) {
             // This may delete a key whose slot is moving. The second scan copies it again.
             replica.scan(keys -> {
-                write(metadata.missing(keys).stream().map(KeyState::absent).toList());
+                write(metadata.missing(keys).stream().map(RedisKeyState::absent).toList());
                 followDuringScan();
             });
         }
@@ -290,11 +290,11 @@ public final class ScanFollower implements Follower {
     /** Returns the approximate size of the values, in bytes. */
     private long copy(List<DatabaseKey> keys) throws IOException, InterruptedException {
         long startNanos = System.nanoTime();
-        List<KeyState> states = origin.read(keys);
+        List<RedisKeyState> states = origin.read(keys);
         write(states);
         Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
         long totalBytes = 0;
-        for (KeyState state : states) {
+        for (RedisKeyState state : states) {
             long bytes = state.estimateBytes();
             if (bytes > LARGE_KEY_BYTES) {
                 dirty.defer(state.key(), elapsed.multipliedBy(DEFERRAL_FACTOR));
@@ -304,11 +304,11 @@ public final class ScanFollower implements Follower {
         return totalBytes;
     }
 
-    private void write(List<KeyState> states) throws IOException, InterruptedException {
+    private void write(List<RedisKeyState> states) throws IOException, InterruptedException {
         if (states.isEmpty()) {
             return;
         }
-        for (KeyState state : states) {
+        for (RedisKeyState state : states) {
             if (state.value() instanceof RedisValue.Stream stream
                     && !stream.groups().isEmpty()) {
                 streamsWithGroups.add(state.key());
@@ -340,7 +340,7 @@ public final class ScanFollower implements Follower {
 
     @Override
     public void finish() throws IOException, InterruptedException {
-        replica.write(List.of(KeyState.absent(DatabaseKey.CHECKPOINT)));
+        replica.write(List.of(RedisKeyState.absent(DatabaseKey.CHECKPOINT)));
         isFinished = true;
     }
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.migration.data.DatabaseKey;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.redis.rdb.RedisValue;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -54,7 +54,7 @@ final class StateComparison {
 
     /** Returns the first difference, or null if there is none. */
     @Nullable
-    String difference(KeyState expected, KeyState actual) {
+    String difference(RedisKeyState expected, RedisKeyState actual) {
         RedisValue left = expected.value();
         RedisValue right = actual.value();
         if (left == null || right == null) {
@@ -64,7 +64,7 @@ final class StateComparison {
         return difference != null ? difference : expiry(expected.expiresAtMillis(), actual.expiresAtMillis());
     }
 
-    private boolean mayBeAbsent(KeyState state) {
+    private boolean mayBeAbsent(RedisKeyState state) {
         RedisValue value = state.value();
         return value == null
                 || hasExpired(state.expiresAtMillis())

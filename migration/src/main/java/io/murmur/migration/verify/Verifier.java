@@ -5,7 +5,7 @@ import com.google.common.collect.Sets;
 import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.Follower;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,9 +154,9 @@ public final class Verifier {
     }
 
     /** Reads keys from the replica, and describes those that do not have the expected states. */
-    private Map<DatabaseKey, String> mismatches(List<KeyState> expected) throws IOException, InterruptedException {
-        List<KeyState> actual =
-                replica.dataset().read(expected.stream().map(KeyState::key).toList());
+    private Map<DatabaseKey, String> mismatches(List<RedisKeyState> expected) throws IOException, InterruptedException {
+        List<RedisKeyState> actual =
+                replica.dataset().read(expected.stream().map(RedisKeyState::key).toList());
         StateComparison comparison = new StateComparison(
                 origin.name(),
                 replica.name(),

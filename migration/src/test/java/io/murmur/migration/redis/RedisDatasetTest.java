@@ -8,8 +8,8 @@ import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -94,10 +94,10 @@ class RedisDatasetTest {
     void missingDatabaseIsEmptyAndRejectsValues() throws Exception {
         client.run("SET a 1");
         DatabaseKey key = key(20, "a");
-        assertThat(dataset.read(List.of(key))).containsExactly(KeyState.absent(key));
-        dataset.write(List.of(KeyState.absent(key)));
+        assertThat(dataset.read(List.of(key))).containsExactly(RedisKeyState.absent(key));
+        dataset.write(List.of(RedisKeyState.absent(key)));
         assertThatThrownBy(() -> dataset.write(
-                        List.of(new KeyState(key, new RedisValue.Text(new byte[1]), RedisValue.Field.NEVER))))
+                        List.of(new RedisKeyState(key, new RedisValue.Text(new byte[1]), RedisValue.Field.NEVER))))
                 .isInstanceOf(MigrationException.class)
                 .hasMessageContaining("'a' in database 20");
         assertThat(client.run("GET a")).isEqualTo("\"1\"");
@@ -121,6 +121,6 @@ class RedisDatasetTest {
         List<DatabaseKey> keys = List.of(key(1, "a"));
         dataset.read(keys);
         client.run("CLIENT KILL TYPE normal");
-        assertThat(dataset.read(keys)).containsExactly(KeyState.absent(key(1, "a")));
+        assertThat(dataset.read(keys)).containsExactly(RedisKeyState.absent(key(1, "a")));
     }
 }

@@ -24,7 +24,7 @@ import io.murmur.fixtures.RedisRelease;
 import io.murmur.migration.cluster.StoredState;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisLogin;
@@ -187,7 +187,7 @@ class DifferenceCommandsTest {
         return new MemoryPages(shape, () -> new CollectionId(1, 1, ++nextId));
     }
 
-    private KeyState state(DatabaseKey key, TypedValue value) {
+    private RedisKeyState state(DatabaseKey key, TypedValue value) {
         return new StoredState(key, value, Cell.NEVER, 0).toRedis(pages, NOW);
     }
 

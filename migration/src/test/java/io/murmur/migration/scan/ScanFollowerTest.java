@@ -9,8 +9,8 @@ import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
@@ -189,7 +189,7 @@ class ScanFollowerTest {
     void inspectsKeyThatHasJustChanged() throws Exception {
         follower.step();
         run("SET a 1");
-        List<KeyState> inspected = new ArrayList<>();
+        List<RedisKeyState> inspected = new ArrayList<>();
         follower.inspect(List.of(key("a")), states -> {
             assertThat(replica.run("GET a")).isEqualTo("\"1\"");
             inspected.addAll(states);

@@ -11,7 +11,7 @@ import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.migration.data.DatabaseKey;
-import io.murmur.migration.data.KeyState;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.redis.rdb.RedisValue;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +25,7 @@ class StateComparisonTest {
     private static final DatabaseKey KEY = new DatabaseKey(0, bytes("key"));
     private static final long PASSED = 1_000;
     private static final long FUTURE = PASSED + 1;
-    private static final KeyState ABSENT = KeyState.absent(KEY);
+    private static final RedisKeyState ABSENT = RedisKeyState.absent(KEY);
     private static final StreamHistory HISTORY = new StreamHistory(id(2), id(0), 2);
 
     private final StateComparison comparison = new StateComparison("Redis", "Murmur", PASSED);
@@ -64,7 +64,7 @@ class StateComparisonTest {
 
     @ParameterizedTest(name = "{2}")
     @MethodSource
-    void differences(KeyState expected, KeyState actual, String description) {
+    void differences(RedisKeyState expected, RedisKeyState actual, String description) {
         assertThat(comparison.difference(expected, actual)).contains(description);
         assertThat(comparison.difference(actual, expected)).isNotNull();
         assertThat(comparison.difference(expected, expected)).isNull();
@@ -87,7 +87,7 @@ class StateComparisonTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource
-    void ignores(String description, KeyState one, KeyState other) {
+    void ignores(String description, RedisKeyState one, RedisKeyState other) {
         assertThat(comparison.difference(one, other)).as(description).isNull();
         assertThat(comparison.difference(other, one)).as(description).isNull();
     }
@@ -108,30 +108,30 @@ class StateComparisonTest {
         return new StreamId(millis, 0);
     }
 
-    private static KeyState state(RedisValue value) {
-        return new KeyState(KEY, value, NEVER);
+    private static RedisKeyState state(RedisValue value) {
+        return new RedisKeyState(KEY, value, NEVER);
     }
 
-    private static KeyState text(String value) {
+    private static RedisKeyState text(String value) {
         return text(value, NEVER);
     }
 
-    private static KeyState text(String value, long expiresAtMillis) {
-        return new KeyState(KEY, new RedisValue.Text(bytes(value)), expiresAtMillis);
+    private static RedisKeyState text(String value, long expiresAtMillis) {
+        return new RedisKeyState(KEY, new RedisValue.Text(bytes(value)), expiresAtMillis);
     }
 
-    private static KeyState list(String... elements) {
+    private static RedisKeyState list(String... elements) {
         return state(new RedisValue.Elements(
                 Stream.of(elements).map(StateComparisonTest::bytes).toList()));
     }
 
-    private static KeyState set(long expiresAtMillis, String... members) {
+    private static RedisKeyState set(long expiresAtMillis, String... members) {
         return state(new RedisValue.Members(Stream.of(members)
                 .map(member -> new RedisValue.Member(bytes(member), expiresAtMillis))
                 .toList()));
     }
 
-    private static KeyState zset(String member, double score) {
+    private static RedisKeyState zset(String member, double score) {
         return state(new RedisValue.SortedMembers(List.of(new RedisValue.ScoredMember(bytes(member), score))));
     }
 
@@ -139,16 +139,16 @@ class StateComparisonTest {
         return new RedisValue.Field(bytes(name), bytes(value), expiresAtMillis);
     }
 
-    private static KeyState hash(RedisValue.Field... fields) {
+    private static RedisKeyState hash(RedisValue.Field... fields) {
         return state(new RedisValue.Fields(List.of(fields)));
     }
 
-    private static KeyState stream(long entry, String value, StreamHistory history, RedisValue.Group... groups) {
+    private static RedisKeyState stream(long entry, String value, StreamHistory history, RedisValue.Group... groups) {
         return state(new RedisValue.Stream(
                 List.of(new StreamEntry(id(entry), List.of(bytes("f"), bytes(value)))), history, List.of(groups)));
     }
 
-    private static KeyState groups(RedisValue.Group... groups) {
+    private static RedisKeyState groups(RedisValue.Group... groups) {
         return stream(1, "v", HISTORY, groups);
     }
 

@@ -11,8 +11,8 @@ import io.murmur.fixtures.RedisRelease;
 import io.murmur.fixtures.RespClient;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
@@ -59,8 +59,8 @@ class RedisSourcesTest {
         return new DatabaseKey(0, name.getBytes(UTF_8));
     }
 
-    private static KeyState text(DatabaseKey key) {
-        return new KeyState(key, new RedisValue.Text(key.name()), RedisValue.Field.NEVER);
+    private static RedisKeyState text(DatabaseKey key) {
+        return new RedisKeyState(key, new RedisValue.Text(key.name()), RedisValue.Field.NEVER);
     }
 
     private static List<DatabaseKey> scan(RedisDataset dataset) throws Exception {
@@ -96,7 +96,7 @@ class RedisSourcesTest {
                 client.call("HPEXPIREAT hash 9000000000003 FIELDS 1 7".split(" "));
             }
             KeyspaceSnapshot before = redis.snapshot();
-            List<KeyState> states = atOnce.read(scan(atOnce));
+            List<RedisKeyState> states = atOnce.read(scan(atOnce));
 
             for (RedisDataset dataset : List.of(atOnce, inSteps)) {
                 client.call("FLUSHALL");
@@ -156,7 +156,7 @@ class RedisSourcesTest {
             assertThat(dataset.readAtOffsets(local(port), List.of(key("n")))
                             .getFirst()
                             .states())
-                    .containsExactly(KeyState.absent(key("n")));
+                    .containsExactly(RedisKeyState.absent(key("n")));
             pause.resume();
             assertThat(client.receive()).isEqualTo("1");
 
@@ -268,14 +268,14 @@ class RedisSourcesTest {
             assertThat(dataset.read(keys)).allMatch(state -> state.value() != null);
             assertThat(dataset.readAtOffsets(last.master(), keys))
                     .flatMap(RedisDataset.Reading::states)
-                    .map(KeyState::key)
+                    .map(RedisKeyState::key)
                     .containsExactlyInAnyOrderElementsOf(keys.stream()
                             .filter(key -> last.slots().get(key.slot()) && !key.equals(moved))
                             .toList());
-            dataset.write(List.of(KeyState.absent(moved)));
+            dataset.write(List.of(RedisKeyState.absent(moved)));
             assertThat(dataset.read(keys))
                     .filteredOn(state -> state.value() == null)
-                    .containsExactly(KeyState.absent(moved));
+                    .containsExactly(RedisKeyState.absent(moved));
 
             // The last master refuses to pause, so the first one is resumed.
             redis.run(from, "ACL SETUSER " + RedisDeployment.USER + " -client|pause");

@@ -16,8 +16,8 @@ import io.murmur.migration.cluster.MurmurDataset;
 import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
-import io.murmur.migration.data.KeyState;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.RedisKeyState;
 import io.murmur.migration.load.BulkEntryWriter;
 import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
@@ -292,8 +292,8 @@ class ReverseFollowerTest {
                 .toList();
         try (MurmurDataset dataset = new MurmurDataset(target, filter, folder)) {
             dataset.write(List.of(
-                    new KeyState(key("list"), new RedisValue.Elements(elements), RedisValue.Field.NEVER),
-                    new KeyState(key("zset"), new RedisValue.SortedMembers(members), RedisValue.Field.NEVER)));
+                    new RedisKeyState(key("list"), new RedisValue.Elements(elements), RedisValue.Field.NEVER),
+                    new RedisKeyState(key("zset"), new RedisValue.SortedMembers(members), RedisValue.Field.NEVER)));
         }
         follower.drain();
         onRedis("CONFIG RESETSTAT");
@@ -345,7 +345,7 @@ class ReverseFollowerTest {
         onRedis("SET damaged 2");
         onMurmur("SET changed 2");
 
-        List<KeyState> states = new ArrayList<>();
+        List<RedisKeyState> states = new ArrayList<>();
         follower.inspect(List.of(key("damaged"), key("changed"), key("absent")), states::addAll);
         assertThat(states).hasSize(3);
         assertThat(redis.run(redis.master(), "MGET damaged changed")).isEqualTo("[\"2\", \"2\"]");

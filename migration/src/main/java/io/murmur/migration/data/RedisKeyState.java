@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
  * @param value null if the key is absent
  * @param expiresAtMillis milliseconds since the Unix epoch, or {@link RedisValue.Field#NEVER}
  */
-public record KeyState(DatabaseKey key, @Nullable RedisValue value, long expiresAtMillis) {
+public record RedisKeyState(DatabaseKey key, @Nullable RedisValue value, long expiresAtMillis) {
     private static final long ELEMENT_OVERHEAD_BYTES = 48;
 
     /** Returns the state of a key that does not exist. */
-    public static KeyState absent(DatabaseKey key) {
-        return new KeyState(key, null, RedisValue.Field.NEVER);
+    public static RedisKeyState absent(DatabaseKey key) {
+        return new RedisKeyState(key, null, RedisValue.Field.NEVER);
     }
 
     /** Returns the approximate heap usage of the value, in bytes. Takes time proportional to its elements. */
