@@ -65,8 +65,11 @@ public final class ReverseFollower implements Follower {
      */
     private static final long MAX_REPORT_DELAY_MILLIS = 1200;
 
-    /** How much earlier than the cut-over the version of a later write may be, because of different clocks. */
-    private static final long MAX_VERSION_LAG_MILLIS = 2000;
+    /**
+     * How much older than a write its version may be. An atomic operation may use a ballot that was prepared up to 10 s
+     * earlier, and the rest allows for different clocks.
+     */
+    private static final long MAX_VERSION_LAG_MILLIS = 12_000;
 
     /** The file that exists while the cut-over's pause has not been ended. */
     private static final String PAUSED = "paused";
@@ -376,22 +379,24 @@ public final class ReverseFollower implements Follower {
 
     // ---- verification and the end
 
-    /** First writes the states that the feeds may not have delivered yet. Redis should already have the others. */
+    /** First writes the keys that change during a drain. Redis should already have the others. */
     @Override
     public void inspect(Collection<DatabaseKey> keys, Inspector inspector) throws IOException, InterruptedException {
+        List<DatabaseKey> distinct = keys.stream().distinct().toList();
+        // A version does not say when it was written, so only a drain shows that a state has been delivered.
+        Set<StoredState> delivered = new HashSet<>(murmur.readStored(distinct));
         if (!isFinished) {
-            checkpointIfDue();
-            flush();
+            drain();
         }
         if (isCopying()) {
             return;
         }
-        List<StoredState> states = murmur.readStored(keys.stream().distinct().toList());
+        List<StoredState> states = murmur.readStored(distinct);
         for (List<StoredState> batch : SizedBatches.of(states, StoredState::totalBytes)) {
-            Map<Boolean, List<StoredState>> byAge =
-                    batch.stream().collect(Collectors.partitioningBy(state -> isFinished || isDelivered(state)));
-            List<StoredState> expected = new ArrayList<>(byAge.getOrDefault(true, List.of()));
-            expected.addAll(write(byAge.getOrDefault(false, List.of())));
+            Map<Boolean, List<StoredState>> byDelivery =
+                    batch.stream().collect(Collectors.partitioningBy(state -> isFinished || delivered.contains(state)));
+            List<StoredState> expected = new ArrayList<>(byDelivery.getOrDefault(true, List.of()));
+            expected.addAll(write(byDelivery.getOrDefault(false, List.of())));
             List<RedisKeyState> downloaded = new ArrayList<>();
             for (StoredState state : expected) {
                 RedisKeyState complete = murmur.tryDownload(state);
@@ -401,14 +406,6 @@ public final class ReverseFollower implements Follower {
             }
             inspector.accept(downloaded);
         }
-    }
-
-    /** Asks only the feed of the state's database, because the feed of a new database has delivered nothing yet. */
-    private boolean isDelivered(StoredState state) {
-        DatabaseFeed feed = feeds.get(state.key().database());
-        return feed == null
-                ? state.value() == null
-                : murmur.toUnixMillis(feed.caughtUpToMillis()) >= state.writtenAtMillis() + MAX_REPORT_DELAY_MILLIS;
     }
 
     @Override
@@ -429,7 +426,9 @@ public final class ReverseFollower implements Follower {
             for (ChangeEvent<byte[], TypedValue> change : feed.getValue().poll()) {
                 if (change instanceof ChangeEvent.Put<byte[], TypedValue> put) {
                     StoredState state = StoredState.of(new DatabaseKey(feed.getKey(), put.key()), put);
-                    if (state.writtenAtMillis() > drainedMillis && filter.includes(state.key())) {
+                    // The feed suppresses repetitions of recent states, but may repeat older ones.
+                    if (state.writtenAtMillis() > drainedMillis - MAX_VERSION_LAG_MILLIS
+                            && filter.includes(state.key())) {
                         throw new MigrationException("key " + state.key() + " was written to Murmur after the cut-over,"
                                 + " and Redis does not have that change. Switch all applications to Redis");
                     }

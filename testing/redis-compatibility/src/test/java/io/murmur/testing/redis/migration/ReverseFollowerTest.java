@@ -227,16 +227,22 @@ class ReverseFollowerTest {
         onMurmur("MSET unchanged 1 deleted 1");
         onRedis("MSET unchanged 1 deleted 1");
         // Writes just before the cut-over are copied again.
-        Await.elapse(Duration.ofMillis(2500));
+        Await.elapse(Duration.ofSeconds(10));
+        // These prepare the ballot of the next increment, whose version is then older than the cut-over.
+        for (int i = 0; i < 3; i++) {
+            onMurmur("INCR counter");
+            onRedis("INCR counter");
+        }
+        Await.elapse(Duration.ofSeconds(3));
         onRedis("CLIENT PAUSE 600000 WRITE");
         ReverseFollower.savePosition(target, source, folder.resolve("state"), true);
         try (RespClient paused = redis.client(redis.master())) {
             paused.send("SET", "late", "1");
             redis.awaitReply(redis.master(), "INFO clients", "blocked_clients:1");
-            onMurmur("DEL deleted", "SET added 1", "SELECT 2", "SET added 2");
+            onMurmur("INCR counter", "DEL deleted", "SET added 1", "SELECT 2", "SET added 2");
             assertEqualAfterDrain(0);
         }
-        assertThat(follower.progress().changes()).isEqualTo(3);
+        assertThat(follower.progress().changes()).isEqualTo(4);
 
         onMurmur("DEL added", "SET later 1");
         restartFollower();
