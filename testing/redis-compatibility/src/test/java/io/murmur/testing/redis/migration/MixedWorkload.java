@@ -11,11 +11,17 @@ import java.util.List;
 /** An application that writes {@link MixedData} throughout a migration, and switches on request. */
 final class MixedWorkload implements AutoCloseable {
 
+    /** The way back repeats this much of the time before the cut-over, and copies all keys if it finds a flush there. */
+    private static final Duration REPEATED_TIME = Duration.ofSeconds(12);
+
     private final MigrationRun run;
     private final MixedData data;
     private final int keys;
     private final int writesPerSecond;
     private PacedWriter writer;
+
+    /** When the first copy, which begins with a flush, was seen to be complete, or 0. */
+    private long copiedNanos;
 
     /** Starts with little data. */
     MixedWorkload(MigrationRun run) throws IOException {
@@ -51,10 +57,12 @@ final class MixedWorkload implements AutoCloseable {
     void catchUp() throws IOException {
         writer.awaitWrites(100);
         run.catchUp();
+        copiedNanos = copiedNanos == 0 ? System.nanoTime() : copiedNanos;
     }
 
     /** Cuts over under writes, compares both sides, and returns how long the application could not write. */
     Duration cutOver() throws IOException {
+        Await.elapse(Duration.ofNanos(Math.max(0, copiedNanos + REPEATED_TIME.toNanos() - System.nanoTime())));
         data.keepSlidingKeys();
         writer.awaitWrites(writesPerSecond / 2);
         MigrateProcess command = run.cutOver();
