@@ -21,7 +21,7 @@ import java.util.TreeMap;
 public final class FunctionLibraries {
     private FunctionLibraries() {}
 
-    /** Returns the source code of each library of a server, by name. A server without FUNCTION has none. */
+    /** Maps the name of each library of a server to its source code. A server without FUNCTION has none. */
     public static Map<String, byte[]> read(RedisConnection server) throws IOException {
         Map<String, byte[]> libraries = new TreeMap<>();
         try {

@@ -17,7 +17,7 @@ public interface Metadata extends AutoCloseable {
      */
     Map<DatabaseKey, String> summarizeLarge(List<DatabaseKey> keys) throws IOException;
 
-    /** Returns the source code of the function libraries by name, or null if listing them is not permitted. */
+    /** Maps each function library's name to its source code. Returns null if listing them is not permitted. */
     @Nullable
     Map<String, String> libraries() throws IOException;
 

@@ -448,7 +448,7 @@ public final class ConsumerGroup {
         return consumers.size() - (consumers.contains(RELEASED_NAME) ? 1 : 0);
     }
 
-    /** Returns all consumers but {@link #RELEASED}, by name. Also requests the pages that have their pending counts. */
+    /** Returns all consumers but {@link #RELEASED}, in name order. Also requests the pages of their pending counts. */
     public List<GroupConsumer> consumers() {
         List<GroupConsumer> all = consumers.all(GroupConsumer::decode).stream()
                 .filter(consumer -> !isReleased(consumer.name()))

@@ -363,8 +363,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     }
 
     /**
-     * Drops a key from the table and invalidates it. The key is removed at once, so that the next trim does not count
-     * it again.
+     * Drops a key from the table and invalidates it. The key is removed immediately, so that the next trim does not
+     * count it again.
      */
     private void evict(Key key) {
         for (long id : Objects.requireNonNullElse(readers.remove(key), NO_READERS)) {

@@ -130,7 +130,7 @@ class ReverseFollowerTest {
                 .noneMatch(RespClient.Failure.class::isInstance);
     }
 
-    /** Repeats a pattern, with a number in place of each {@code #}. */
+    /** Repeats a pattern, and replaces each {@code #} with the number of the repetition. */
     private static String many(String pattern) {
         return IntStream.range(0, LARGE)
                 .mapToObj(i -> pattern.replace("#", Integer.toString(i)))
