@@ -365,6 +365,11 @@ public sealed interface ClientRequest extends Message.Request {
         public List<Key> orderingKeys() {
             return List.of(key);
         }
+
+        @Override
+        public int sinceVersion() {
+            return operation.type().sinceVersion();
+        }
     }
 
     /**

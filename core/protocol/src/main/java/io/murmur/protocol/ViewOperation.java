@@ -1,5 +1,6 @@
 package io.murmur.protocol;
 
+import io.murmur.model.ring.ClusterVersion;
 import java.util.Arrays;
 import java.util.List;
 
@@ -133,6 +134,11 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
 
         public int parameterCount() {
             return parameterCount;
+        }
+
+        /** Returns the oldest supported cluster version that has this operation. */
+        public int sinceVersion() {
+            return compareTo(QUEUE_RELEASE) <= 0 ? ClusterVersion.V4 : ClusterVersion.V5;
         }
     }
 
