@@ -24,6 +24,17 @@ public interface Codec<T> {
     T decode(byte[] bytes);
 
     /**
+     * Encodes a value that is a changed copy of a stored one, as in {@link Cache#compute}. The result keeps the stored
+     * properties that this version of the application does not know, so that an old instance does not remove what a
+     * new one has added. The default keeps nothing, and calls {@link #encode}.
+     *
+     * @param stored the bytes that the value replaces, which must not be modified; ignored if they cannot be decoded
+     */
+    default byte[] encodeReplacement(T value, byte[] stored) {
+        return encode(value);
+    }
+
+    /**
      * Returns the variant of this codec that gives equal objects equal bytes in every JVM. {@link MurmurClient#cache}
      * uses it for keys. The default is this codec itself.
      *

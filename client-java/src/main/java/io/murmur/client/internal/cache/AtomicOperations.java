@@ -120,7 +120,7 @@ public final class AtomicOperations<K, V> {
                 key,
                 expected,
                 null,
-                before -> checkedCompareAndSet(before, codec.value(value), options),
+                before -> checkedCompareAndSet(before, codec.replacement(value, before), options),
                 options);
     }
 

@@ -90,11 +90,25 @@ public final class CacheCodec<K, V> {
     }
 
     public TypedValue value(V value) {
+        return replacement(value, null);
+    }
+
+    /**
+     * Encodes a value with {@link Codec#encodeReplacement}.
+     *
+     * @param previous the stored value from which the application has derived the new one; null if there is none
+     */
+    public TypedValue replacement(V value, @Nullable TypedValue previous) {
         TypedValue stored;
         try {
-            stored = values instanceof RawCodec<V> raw
-                    ? raw.toStored().apply(value)
-                    : TypedValue.string(values.encode(value));
+            if (values instanceof RawCodec<V> raw) {
+                stored = raw.toStored().apply(value);
+            } else {
+                stored = TypedValue.string(
+                        previous != null && previous.isString()
+                                ? values.encodeReplacement(value, previous.bytes())
+                                : values.encode(value));
+            }
         } catch (RuntimeException e) {
             throw badRequest("cannot encode the value: " + e.getMessage(), e);
         }

@@ -138,7 +138,7 @@ public final class ComputeOperations<K, V> {
                     stored == null ? null : stored.withBytes(stored.bytes().clone()));
             Optional<V> after = function.apply(before);
             if (after.isPresent()) {
-                TypedValue value = codec.value(after.get());
+                TypedValue value = codec.replacement(after.get(), stored);
                 write(
                         stored == null
                                 ? new AtomicOperation.PutIfAbsent(value, options.wireTtl())
