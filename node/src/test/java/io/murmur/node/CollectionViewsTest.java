@@ -231,6 +231,25 @@ class CollectionViewsTest {
     }
 
     @Test
+    void queuesAndStreamsDoNotInheritTheDefaultTtl() throws Exception {
+        client.alterCache(cache.name(), CacheOptions.defaults().ttl(HOUR));
+        queue.send("job");
+        cache.queueView("expiring", TEXT, HOUR).withOptions(PATIENT.ttl(HOUR)).send("job");
+        redis.run("XADD added * body job");
+        redis.run("XGROUP CREATE created workers 0 MKSTREAM");
+        redis.send("EVAL", "redis.call('XADD', 'scripted', '*', 'body', 'job')", "0");
+        redis.receive();
+        redis.send("EVAL", "redis.call('RESTORE', 'restored', 0, redis.call('DUMP', 'expiring'))", "0");
+        redis.receive();
+        redis.run("RPUSH list element");
+
+        for (String key : List.of("queue", "added", "created", "scripted", "restored")) {
+            assertThat(redis.run("TTL " + key)).as(key).endsWith("-1");
+        }
+        assertThat(List.of(redis.run("TTL expiring"), redis.run("TTL list"))).noneMatch(ttl -> ttl.contains("-"));
+    }
+
+    @Test
     void redisAndJavaWorkersShareAQueue() throws Exception {
         assertThat(queue.receive(Duration.ofMillis(1))).isEmpty();
         assertThat(redis.run("TYPE queue")).contains("none");

@@ -74,6 +74,11 @@ public record CacheSettings(
         return new CacheSettings(name, 3, Consistency.LOCAL_QUORUM, Consistency.LOCAL_QUORUM, Durability.FSYNC, null);
     }
 
+    /** Returns the default TTL of a kind of value, or null. A stream has none, because it may be a queue. */
+    public @Nullable Duration timeToLive(TypedValue.Kind kind) {
+        return kind == TypedValue.Kind.STREAM ? null : timeToLive;
+    }
+
     /** Returns a copy with a different name. */
     public CacheSettings withName(String other) {
         return new CacheSettings(other, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);

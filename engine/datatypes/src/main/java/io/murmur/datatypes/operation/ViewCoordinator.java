@@ -130,7 +130,8 @@ public final class ViewCoordinator {
 
     private ViewFunction function(ClientRequest.View request, AtomicExecutor pages) {
         CacheSettings cache = settings.caches().get(request.key().cache());
-        Duration defaultTtl = cache == null ? null : cache.timeToLive();
+        boolean isQueue = request.operation().type().structure() == ViewOperation.Structure.QUEUE;
+        Duration defaultTtl = cache == null || isQueue ? null : cache.timeToLive();
         return new ViewFunction(
                 new Arguments(request.operation()),
                 pages.pages(request.key()),

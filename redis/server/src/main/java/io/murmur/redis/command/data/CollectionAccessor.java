@@ -8,6 +8,7 @@ import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import io.murmur.redis.keyspace.CollectionParts;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.OpenCollections;
@@ -183,8 +184,9 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
         if (!collection.exists()) {
             return new Update.Remove<>(result);
         }
-        long expiresAtMillis = new Expiry.KeepTtl(Expiry.of(call.cache())).expiresAtMillis(current, nowMillis);
-        return ExpiryUpdates.put(collection.encode(), expiresAtMillis, nowMillis, result);
+        TypedValue value = collection.encode();
+        Expiry expiry = new Expiry.KeepTtl(Expiry.of(call.cache(), value.kind()));
+        return ExpiryUpdates.put(value, expiry.expiresAtMillis(current, nowMillis), nowMillis, result);
     }
 
     // ---- keys in a transaction

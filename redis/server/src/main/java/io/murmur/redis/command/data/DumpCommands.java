@@ -148,7 +148,7 @@ public final class DumpCommands implements CommandGroup {
                     DumpPayload.read(payload, isString ? (int) Keyspace.MAX_VALUE_BYTES : MAX_DECODED_BYTES),
                     keyspace.pages(call, request.argument(1)));
             Expiry expiry = millis == 0
-                    ? Expiry.of(call.cache())
+                    ? Expiry.of(call.cache(), value.kind())
                     : options.isAbsolute ? Expiry.atUnixTime(millis, keyspace.leadMillis()) : new Expiry.In(millis);
             return (current, now) -> ExpiryUpdates.put(value, expiry.expiresAtMillis(null, now), now, Reply.OK);
         } catch (DumpException e) {

@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +18,14 @@ sealed interface Expiry {
      */
     long expiresAtMillis(Cell.@Nullable Live current, long nowMillis);
 
-    /** Returns the cache's default TTL, for writes that specify no expiry. */
+    /** Returns the cache's default TTL, for writes of strings that specify no expiry. */
     static Expiry of(CacheSettings cache) {
-        Duration timeToLive = cache.timeToLive();
+        return of(cache, TypedValue.Kind.STRING);
+    }
+
+    /** Returns the cache's default TTL for a kind of value. */
+    static Expiry of(CacheSettings cache, TypedValue.Kind kind) {
+        Duration timeToLive = cache.timeToLive(kind);
         return timeToLive == null ? new At(Cell.NEVER) : new In(timeToLive.toMillis());
     }
 
