@@ -19,14 +19,19 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.ClientReply.Written;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a coordinator, node 1, handles joint rings and ring changes during a request. */
@@ -578,5 +583,42 @@ class RingChangeTest {
         bench.advance(Duration.ofSeconds(1));
         assertThat(bench.calls.size()).isZero();
         assertThat(bench.pendingTimers()).isZero();
+    }
+
+    @Test
+    void rejectedRequestIsReroutedWheneverTheNewRingIsPublished() {
+        Map<String, Consumer<ShardTestBench>> requests = Map.of(
+                "read", it -> it.get(Consistency.ALL),
+                "read repair",
+                        it -> {
+                            it.storage.held.put(ShardTestBench.KEY, NEWER);
+                            it.get(Consistency.ALL);
+                            it.respond(SECOND, null);
+                            it.respond(THIRD, null);
+                        },
+                "write", it -> it.put("value", Consistency.ALL),
+                "atomic operation",
+                        it -> {
+                            it.submit(new ClientRequest.AtomicUpdate(
+                                    1, 1, it.inFiveSeconds(), ShardTestBench.KEY, new AtomicOperation.Increment(1, 0)));
+                            it.respond(SECOND, null);
+                            it.rejectAsStale(THIRD, JOINT.epoch());
+                        });
+        requests.forEach((name, start) -> {
+            for (int reads = 0; reads < 10; reads++) {
+                ShardTestBench behind = new ShardTestBench(BEFORE);
+                start.accept(behind);
+                AtomicInteger readsLeft = new AtomicInteger(reads);
+                behind.onRingRead = () -> behind.ring = readsLeft.getAndDecrement() == 0 ? JOINT : behind.ring;
+
+                behind.rejectAsStale(SECOND, JOINT.epoch());
+                behind.adopt(JOINT);
+
+                assertThat(behind.replies)
+                        .as("%s, new ring after %d reads", name, reads)
+                        .isEmpty();
+                assertThat(behind.sentTo(FOURTH, PeerRequest.class)).as(name).isNotEmpty();
+            }
+        });
     }
 }

@@ -255,6 +255,9 @@ public class ShardTestBench {
     public final PeerCalls calls;
     public Ring ring;
 
+    /** Runs before each read of the ring, which another thread can replace between any two reads. */
+    public Runnable onRingRead = () -> {};
+
     private final ManualShardTime time = new ManualShardTime();
     private final Clock clock = time.clock(0);
     private long lastRequestId;
@@ -277,6 +280,7 @@ public class ShardTestBench {
         RingSource rings = new RingSource() {
             @Override
             public Ring current() {
+                onRingRead.run();
                 return ShardTestBench.this.ring;
             }
 

@@ -240,7 +240,7 @@ final class CasRound {
 
     /** Returns whether a replica rejected the request because of a ring that this node does not have yet. */
     boolean isAwaitingNewerRing() {
-        return context.plans().isFutureEpoch(rejectionEpoch);
+        return context.plans().isAwaitingRing(plan, rejectionEpoch);
     }
 
     /**

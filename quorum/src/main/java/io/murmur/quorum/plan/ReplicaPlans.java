@@ -287,11 +287,13 @@ public final class ReplicaPlans {
     }
 
     /**
-     * Returns whether {@code epoch} is newer than this node's ring. A rejected request can be rerouted once that ring
-     * arrives.
+     * Returns whether a request that replicas have rejected should wait to be rerouted: this node has yet to adopt the
+     * ring of {@code rejectionEpoch}, or has adopted another ring since the caller checked {@link #isOutdated}. In both
+     * cases the shard is going to be notified.
      */
-    public boolean isFutureEpoch(long epoch) {
-        return epoch > environment.ring().current().epoch();
+    public boolean isAwaitingRing(ReplicaPlan plan, long rejectionEpoch) {
+        // The order matters, because another thread can publish the ring between the two reads.
+        return rejectionEpoch > environment.ring().current().epoch() || isOutdated(plan);
     }
 
     /** Updates this node's region and zone from the new ring. */

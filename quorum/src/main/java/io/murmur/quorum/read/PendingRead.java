@@ -314,7 +314,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         } else if (rejection instanceof Failure.Overloaded) {
             close();
             call.retryAfterOverload();
-        } else if (!context.plans().isFutureEpoch(rejectionEpoch)) {
+        } else if (!context.plans().isAwaitingRing(plan, rejectionEpoch)) {
             fail(rejection == null ? call.timeout(replied()) : rejection);
         }
     }

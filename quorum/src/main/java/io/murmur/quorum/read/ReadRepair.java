@@ -252,7 +252,7 @@ final class ReadRepair implements PendingOperation {
         } else if (responses.cannotSucceed()) {
             if (context.plans().isOutdated(call.plan())) {
                 end(ReadRepair::reroute);
-            } else if (!context.plans().isFutureEpoch(rejectionEpoch)) {
+            } else if (!context.plans().isAwaitingRing(call.plan(), rejectionEpoch)) {
                 end(this::failOrUsePaxos);
             }
         }

@@ -651,7 +651,7 @@ final class PendingWrite implements PendingOperation {
 
         /** Returns whether a replica rejected the write because of a ring that this node does not have yet. */
         boolean isAwaitingNewerRing() {
-            return context.plans().isFutureEpoch(rejectionEpoch);
+            return context.plans().isAwaitingRing(plan, rejectionEpoch);
         }
 
         /** Returns whether a replica has recovered since this round started. */
