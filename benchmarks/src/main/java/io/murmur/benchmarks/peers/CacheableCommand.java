@@ -8,12 +8,12 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Starts the comparison of {@code @Cacheable} hits and locks in a JVM that has the other caches' libraries. */
+/** Starts the comparison of Java clients in a JVM that has the other caches' libraries. */
 @Command(
         name = "cacheable",
         sortOptions = false,
         description = {
-            "Compare @Cacheable hits and locks with Hazelcast, Redisson, Caffeine and another build.",
+            "Compare @Cacheable hits, locks, queues and transactions with Hazelcast, Redisson and others.",
             "Needs valkey-server and redis-cli on the path, and a build with \"mvn -Ppeers -DskipTests package\"."
         })
 public final class CacheableCommand extends Subcommand {

@@ -16,7 +16,7 @@ public final class CacheableOptions {
 
     private static final PeerModule MODULE = new PeerModule("cacheable");
     private static final String LIBRARIES = "benchmarks/peers/cacheable/target/lib";
-    private static final String OPERATIONS = "string, record, lock, contended-lock";
+    private static final String OPERATIONS = "string, record, lock, contended-lock, queue, transaction";
     private static final String CACHES =
             "murmur, murmur-one, murmur-near, hazelcast, hazelcast-near, redisson, redisson-fsync, caffeine";
 
@@ -28,7 +28,10 @@ public final class CacheableOptions {
             description = "any of " + CACHES + " (default: ${DEFAULT-VALUE})")
     private List<String> caches = List.of();
 
-    @Option(names = "--baseline", paramLabel = "FOLDER", description = "also measure the hits of another checkout")
+    @Option(
+            names = "--baseline",
+            paramLabel = "FOLDER",
+            description = "also measure the hits and locks of another checkout")
     private @Nullable Path baseline;
 
     @Option(
@@ -73,8 +76,9 @@ public final class CacheableOptions {
 
     /** Throws if an option is invalid or a build is missing. */
     void validate() throws IOException {
-        if (seconds < 1 || warmUpSeconds < 1 || rounds < 1 || keys < 1 || Collections.min(threads) < 1) {
-            throw new IOException("--seconds, --warmup, --rounds, --keys and --threads must be at least 1");
+        if (seconds < 1 || warmUpSeconds < 1 || rounds < 1 || keys < 2 || Collections.min(threads) < 1) {
+            throw new IOException(
+                    "--seconds, --warmup, --rounds and --threads must be at least 1, and --keys at least 2");
         }
         checkChoice("--caches", caches, CACHES);
         checkChoice("--operations", operations, OPERATIONS);

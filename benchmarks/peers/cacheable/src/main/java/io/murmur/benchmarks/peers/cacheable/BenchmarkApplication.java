@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
@@ -27,17 +29,25 @@ final class BenchmarkApplication {
     /** The latency of one operation in this many is sampled. Reading the clock costs as much as the fastest hit. */
     private static final int SAMPLE_INTERVAL = 16;
 
+    private static final String MESSAGE = "x".repeat(100);
+
+    /** One operation on a key, which returns false if no work is left. */
+    private interface Action {
+        boolean run(int key) throws InterruptedException;
+    }
+
     private final CachedMethods methods;
-    private final Consumer<String> lockAndUnlock;
+    private final ClientOperations client;
     private final int keys;
     private final Thread.Builder threadBuilder;
 
     private BenchmarkApplication(String cache, String address, int keys, Thread.Builder threadBuilder) {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
-        this.lockAndUnlock = CacheClients.register(cache, address, context);
+        Supplier<ClientOperations> operations = CacheClients.register(cache, address, context);
         context.register(CachedMethods.class);
         context.refresh();
         this.methods = context.getBean(CachedMethods.class);
+        this.client = operations.get();
         this.keys = keys;
         this.threadBuilder = threadBuilder;
     }
@@ -70,25 +80,41 @@ final class BenchmarkApplication {
         System.exit(0);
     }
 
-    private IntConsumer operation(String name, int thread) {
+    private Action operation(String name, int thread) {
         return switch (name) {
-            case "string" -> methods::description;
-            case "record" -> key -> methods.product((long) keys + key);
-            case "lock" -> key -> lockAndUnlock.accept("lock-" + thread + "-" + key);
-            case "contended-lock" -> key -> lockAndUnlock.accept("lock");
+            case "string" -> unending(methods::description);
+            case "record" -> unending(key -> methods.product((long) keys + key));
+            case "lock" -> unending(key -> client.lockAndUnlock("lock-" + thread + "-" + key));
+            case "contended-lock" -> unending(key -> client.lockAndUnlock("lock"));
+            case "send" -> unending(key -> client.send(MESSAGE));
+            case "receive" -> key -> client.receiveAndAcknowledge();
+            case "transaction" -> unending(key -> client.transfer("account-" + key, "account-" + otherThan(key)));
             default -> throw new IllegalArgumentException("unknown operation: " + name);
         };
+    }
+
+    private static Action unending(IntConsumer operation) {
+        return key -> {
+            operation.accept(key);
+            return true;
+        };
+    }
+
+    private int otherThan(int key) {
+        return (key + ThreadLocalRandom.current().nextInt(1, keys)) % keys;
     }
 
     private Measurement measure(String operation, int threads, int seconds) throws Exception {
         long missesBefore = methods.misses();
         long cpuBefore = cpuNanos();
         long start = System.nanoTime();
-        long end = start + TimeUnit.SECONDS.toNanos(seconds);
+        // Receiving ends when the queue is empty.
+        long end = operation.equals("receive") ? Long.MAX_VALUE : start + TimeUnit.SECONDS.toNanos(seconds);
+        LongAdder completed = new LongAdder();
         List<Future<Histogram>> workers = new ArrayList<>();
         for (int thread = 0; thread < threads; thread++) {
-            IntConsumer action = operation(operation, thread);
-            FutureTask<Histogram> worker = new FutureTask<>(() -> repeat(action, end));
+            Action action = operation(operation, thread);
+            FutureTask<Histogram> worker = new FutureTask<>(() -> repeat(action, end, completed));
             threadBuilder.start(worker);
             workers.add(worker);
         }
@@ -96,29 +122,34 @@ final class BenchmarkApplication {
         for (Future<Histogram> worker : workers) {
             nanos.add(worker.get());
         }
-        double count = (double) nanos.getTotalCount() * SAMPLE_INTERVAL;
+        long count = completed.sum();
         return new Measurement(
+                count,
                 count * 1e9 / (System.nanoTime() - start),
-                (cpuNanos() - cpuBefore) / count,
+                (double) (cpuNanos() - cpuBefore) / count,
+                0,
                 nanos.getValueAtPercentile(50),
                 nanos.getValueAtPercentile(99),
                 methods.misses() - missesBefore);
     }
 
-    /** Runs an action on random keys until the given time, and returns the sampled latencies. */
-    private Histogram repeat(IntConsumer action, long endNanos) {
+    /** Runs an action on random keys until the given time or its end, and returns the sampled latencies. */
+    private Histogram repeat(Action action, long endNanos, LongAdder completed) throws InterruptedException {
         SplittableRandom random = new SplittableRandom();
         Histogram nanos = new Histogram(TimeUnit.MINUTES.toNanos(1), 2);
-        long now = System.nanoTime();
-        while (now < endNanos) {
-            for (int i = 1; i < SAMPLE_INTERVAL; i++) {
-                action.accept(random.nextInt(keys));
+        long count = 0;
+        for (long now = System.nanoTime(); now < endNanos; count++) {
+            boolean isSample = count % SAMPLE_INTERVAL == SAMPLE_INTERVAL - 1;
+            long before = isSample ? System.nanoTime() : 0;
+            if (!action.run(random.nextInt(keys))) {
+                break;
             }
-            long before = System.nanoTime();
-            action.accept(random.nextInt(keys));
-            now = System.nanoTime();
-            nanos.recordValue(now - before);
+            if (isSample) {
+                now = System.nanoTime();
+                nanos.recordValue(now - before);
+            }
         }
+        completed.add(count);
         return nanos;
     }
 

@@ -1,6 +1,5 @@
 package io.murmur.benchmarks.peers.cacheable;
 
-import com.google.common.base.Suppliers;
 import com.hazelcast.client.HazelcastClient;
 import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.config.InMemoryFormat;
@@ -13,8 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.locks.Lock;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -32,8 +29,9 @@ final class CacheClients {
 
     private CacheClients() {}
 
-    /** Adds a cache manager to the context, and returns an action that locks and unlocks a named lock. */
-    static Consumer<String> register(String cache, String address, AnnotationConfigApplicationContext context) {
+    /** Adds a cache manager to the context. The result may be called once the context has been refreshed. */
+    static Supplier<ClientOperations> register(
+            String cache, String address, AnnotationConfigApplicationContext context) {
         return switch (cache) {
             case "murmur", "baseline" -> murmur(address, Map.of(), context);
             case "murmur-one" -> murmur(address, Map.of("spring.murmur.defaults.read-consistency", "ONE"), context);
@@ -47,7 +45,7 @@ final class CacheClients {
     }
 
     /** Configures the starter through properties only, so that this code also runs with a baseline's libraries. */
-    private static Consumer<String> murmur(
+    private static Supplier<ClientOperations> murmur(
             String address, Map<String, String> settings, AnnotationConfigApplicationContext context) {
         Map<String, Object> properties = new HashMap<>(settings);
         properties.put("spring.murmur.seeds", address);
@@ -55,12 +53,11 @@ final class CacheClients {
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("benchmark", properties));
         AutoConfigurationPackages.register(context, CacheClients.class.getPackageName());
         context.register(MurmurAutoConfiguration.class);
-        Supplier<MurmurClient> client = Suppliers.memoize(() -> context.getBean(MurmurClient.class));
-        return name -> lockAndUnlock(client.get().lock(name));
+        return () -> new MurmurOperations(context.getBean(MurmurClient.class));
     }
 
     /** Uses map locks, because Hazelcast's {@code FencedLock} needs the Enterprise edition. */
-    private static Consumer<String> hazelcast(
+    private static Supplier<ClientOperations> hazelcast(
             String address, boolean hasNearCache, AnnotationConfigApplicationContext context) {
         ClientConfig config = new ClientConfig().setClusterName(HazelcastMember.CLUSTER);
         config.setProperty("hazelcast.logging.type", "slf4j");
@@ -71,25 +68,25 @@ final class CacheClients {
         }
         IMap<Object, Object> map = HazelcastClient.newHazelcastClient(config).getMap(HazelcastMember.MAP);
         registerManager(map, context);
-        return name -> {
+        return () -> name -> {
             map.lock(name);
             map.unlock(name);
         };
     }
 
-    private static Consumer<String> redisson(String address, AnnotationConfigApplicationContext context) {
+    private static Supplier<ClientOperations> redisson(String address, AnnotationConfigApplicationContext context) {
         Config config = new Config();
         config.useSingleServer().setAddress("redis://" + address);
         RedissonClient client = Redisson.create(config);
         registerManager(client.getMap(CachedMethods.CACHE), context);
-        return name -> lockAndUnlock(client.getLock(name));
+        return () -> new RedissonOperations(client);
     }
 
-    private static Consumer<String> caffeine(AnnotationConfigApplicationContext context) {
+    private static Supplier<ClientOperations> caffeine(AnnotationConfigApplicationContext context) {
         CaffeineCacheManager manager = new CaffeineCacheManager(CachedMethods.CACHE);
         manager.setCacheSpecification("maximumSize=100000,expireAfterWrite=1h");
         context.registerBean(CacheManager.class, () -> manager);
-        return name -> {
+        return () -> name -> {
             throw new UnsupportedOperationException("Caffeine has no locks");
         };
     }
@@ -98,11 +95,5 @@ final class CacheClients {
         SimpleCacheManager manager = new SimpleCacheManager();
         manager.setCaches(List.of(new ConcurrentMapCache(CachedMethods.CACHE, map, false)));
         context.registerBean(CacheManager.class, () -> manager);
-    }
-
-    @SuppressWarnings("LockNotBeforeTry") // The critical section is empty.
-    private static void lockAndUnlock(Lock lock) {
-        lock.lock();
-        lock.unlock();
     }
 }

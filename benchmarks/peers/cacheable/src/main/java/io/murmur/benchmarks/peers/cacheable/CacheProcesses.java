@@ -27,6 +27,7 @@ final class CacheProcesses {
     private final String classPath;
     private final int port;
     private final Closer closer;
+    private final List<ProcessHandle> servers;
     private final Process application;
 
     /**
@@ -43,6 +44,7 @@ final class CacheProcesses {
         this.closer = closer;
         Path folder = Files.createTempDirectory("cacheable");
         closer.register(() -> MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE));
+        List<ProcessHandle> others = ProcessHandle.current().children().toList();
         switch (cache) {
             case "hazelcast", "hazelcast-near" -> startHazelcast();
             case "redisson" -> startValkey(folder, Appending.NO);
@@ -50,6 +52,10 @@ final class CacheProcesses {
             case "caffeine" -> {}
             default -> startMurmur(folder.resolve("data"));
         }
+        this.servers = ProcessHandle.current()
+                .children()
+                .filter(child -> !others.contains(child))
+                .toList();
         this.application = java(
                 BenchmarkApplication.class, Redirect.INHERIT, cache, address(0), Integer.toString(keys), threadKind);
     }
@@ -59,6 +65,7 @@ final class CacheProcesses {
     }
 
     Measurement measure(String operation, int threads, int seconds) throws IOException {
+        long serverCpuBefore = serverCpuNanos();
         application.outputWriter().write(operation + " " + threads + " " + seconds + "\n");
         application.outputWriter().flush();
         // The JVM itself may print to the standard output too.
@@ -71,7 +78,14 @@ final class CacheProcesses {
         if (line == null) {
             throw new IOException("the application that uses " + cache + " failed; see its output above");
         }
-        return JSON.readValue(line, Measurement.class);
+        return JSON.readValue(line, Measurement.class).withServerCpu(serverCpuNanos() - serverCpuBefore);
+    }
+
+    private long serverCpuNanos() {
+        return servers.stream()
+                .mapToLong(
+                        server -> server.info().totalCpuDuration().orElseThrow().toNanos())
+                .sum();
     }
 
     /** Starts three nodes with fsync and one shard each. */

@@ -12,16 +12,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
 
-/** Measures {@code @Cacheable} hits and locks. The caches alternate, so that machine noise affects all alike. */
+/**
+ * Measures {@code @Cacheable} hits, locks, queues and transactions. The caches alternate, so that machine noise affects
+ * all alike.
+ */
 final class CacheableComparison {
 
     private static final int FIRST_PORT = 17_400;
     private static final int PORTS_PER_CACHE = 10;
-    private static final Set<String> CACHES_WITH_LOCKS = Set.of("murmur", "hazelcast", "redisson", "redisson-fsync");
+    private static final Set<String> CACHES_WITH_LOCKS =
+            Set.of("murmur", "baseline", "hazelcast", "redisson", "redisson-fsync");
+    private static final Set<String> CACHES_WITH_TRANSACTIONS = Set.of("murmur", "redisson", "redisson-fsync");
 
     private CacheableComparison() {}
 
@@ -30,7 +37,7 @@ final class CacheableComparison {
         CacheableOptions options = CommandLine.populateCommand(new CacheableOptions(), arguments);
         Results results = new Results(
                 new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-                "@Cacheable hits and locks",
+                "Cache hits, locks, queues and transactions from Java",
                 "cacheable " + String.join(" ", arguments),
                 "each row is the median of " + options.rounds() + " alternating rounds");
         results.header(
@@ -40,6 +47,7 @@ final class CacheableComparison {
                 "ops/s",
                 "min, max",
                 "client CPU, µs/op",
+                "server CPU, µs/op",
                 "p50, µs",
                 "p99, µs",
                 "misses");
@@ -52,7 +60,7 @@ final class CacheableComparison {
             }
             for (String operation : options.operations()) {
                 List<CacheProcesses> capable = caches.stream()
-                        .filter(cache -> !operation.endsWith("lock") || CACHES_WITH_LOCKS.contains(cache.cache()))
+                        .filter(cache -> supports(cache.cache(), operation))
                         .toList();
                 compare(operation, capable, options, results);
             }
@@ -60,24 +68,40 @@ final class CacheableComparison {
         results.write(options.resultFolder(), "cacheable");
     }
 
+    private static boolean supports(String cache, String operation) {
+        return switch (operation) {
+            case "lock", "contended-lock" -> CACHES_WITH_LOCKS.contains(cache);
+            case "queue", "transaction" -> CACHES_WITH_TRANSACTIONS.contains(cache);
+            default -> true;
+        };
+    }
+
     private static void compare(
             String operation, List<CacheProcesses> caches, CacheableOptions options, Results results)
             throws IOException {
+        // Each round receives the messages that it has sent.
+        List<String> steps = operation.equals("queue") ? List.of("send", "receive") : List.of(operation);
         for (CacheProcesses cache : caches) {
-            cache.measure(operation, Collections.max(options.threads()), options.warmUpSeconds());
+            for (String step : steps) {
+                cache.measure(step, Collections.max(options.threads()), options.warmUpSeconds());
+            }
         }
         for (int threads : options.threads()) {
-            ListMultimap<String, Measurement> rounds = LinkedListMultimap.create();
+            Map<String, ListMultimap<String, Measurement>> byStep = new LinkedHashMap<>();
             for (int round = 0; round < options.rounds(); round++) {
                 for (CacheProcesses cache : caches) {
                     if (cache.cache().endsWith("near")) {
                         // Refills the near cache, in case its entries expired while the other caches were measured.
                         cache.measure(operation, threads, 1);
                     }
-                    rounds.put(cache.cache(), cache.measure(operation, threads, options.seconds()));
+                    for (String step : steps) {
+                        byStep.computeIfAbsent(step, ignored -> LinkedListMultimap.create())
+                                .put(cache.cache(), cache.measure(step, threads, options.seconds()));
+                    }
                 }
             }
-            rounds.keySet().forEach(cache -> report(results, operation, threads, cache, rounds.get(cache)));
+            byStep.forEach((step, rounds) ->
+                    rounds.keySet().forEach(cache -> report(results, step, threads, cache, rounds.get(cache))));
         }
     }
 
@@ -95,6 +119,7 @@ final class CacheableComparison {
                         "%,.0f, %,.0f",
                         sorted.getFirst().perSecond(), sorted.getLast().perSecond()),
                 String.format("%.2f", median.cpuNanos() / 1000),
+                String.format("%.2f", median.serverCpuNanos() / 1000),
                 String.format("%.1f", median.p50Nanos() / 1000.0),
                 String.format("%.1f", median.p99Nanos() / 1000.0),
                 rounds.stream().mapToLong(Measurement::misses).sum());
@@ -105,6 +130,7 @@ final class CacheableComparison {
                     .put("cache", cache)
                     .put("perSecond", round.perSecond())
                     .put("cpuNanos", round.cpuNanos())
+                    .put("serverCpuNanos", round.serverCpuNanos())
                     .put("p50Nanos", round.p50Nanos())
                     .put("p99Nanos", round.p99Nanos())
                     .put("misses", round.misses())

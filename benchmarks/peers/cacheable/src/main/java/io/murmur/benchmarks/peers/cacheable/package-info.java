@@ -1,4 +1,4 @@
-/** {@code bench cacheable}: compares {@code @Cacheable} hits and locks with Hazelcast, Redisson and Caffeine. */
+/** {@code bench cacheable}: compares the Java client with Hazelcast, Redisson and Caffeine in a Spring application. */
 @NullMarked
 package io.murmur.benchmarks.peers.cacheable;
 
