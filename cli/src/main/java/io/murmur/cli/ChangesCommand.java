@@ -146,6 +146,8 @@ final class ChangesCommand extends Subcommand {
             case ChangeEvent.Put<byte[], TypedValue> put ->
                 ChangeEventJson.put(put.key(), put.value(), put.version().writtenAt(), put.expiresAt());
             case ChangeEvent.Delete<byte[], TypedValue> removed -> ChangeEventJson.removed(removed.key());
+            case ChangeEvent.CollectionChange<byte[], TypedValue> ignored ->
+                throw new IllegalStateException("a raw feed reports collections as values");
             case ChangeEvent.Unreadable<byte[], TypedValue> unreadable ->
                 ChangeEventJson.unreadable(
                         unreadable.key().getBytes(StandardCharsets.UTF_8),

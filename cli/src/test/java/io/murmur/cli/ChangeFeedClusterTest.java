@@ -97,6 +97,8 @@ class ChangeFeedClusterTest {
                     case ChangeEvent.Put<String, String> put -> copy.put(put.key(), put.value());
                     case ChangeEvent.Delete<String, String> removed -> copy.remove(removed.key());
                     case ChangeEvent.SnapshotStart<String, String> ignored -> copy.clear();
+                    case ChangeEvent.CollectionChange<String, String> collection ->
+                        copy.put(collection.key(), collection.type().name());
                     case ChangeEvent.Unreadable<String, String> unreadable -> copy.put(unreadable.key(), "unreadable");
                 }
             }
@@ -128,7 +130,7 @@ class ChangeFeedClusterTest {
                 assertThat(redis.execute("SELECT", cacheName)).isEqualTo("OK");
                 assertThat(redis.execute("HSET", "hash", "field", "value")).isEqualTo("1");
             }
-            consumeUntil(feed, copy, Map.of("b", "3", "hash", "unreadable"));
+            consumeUntil(feed, copy, Map.of("b", "3", "hash", "HASH"));
         }
     }
 

@@ -284,7 +284,7 @@ class LargeCollectionBackupTest {
         try (ChangeFeed<byte[], byte[]> feed =
                 client.cache("default", Codec.bytes(), Codec.bytes()).changesAfter(ChangeFeed.START)) {
             List<ChangeEvent<byte[], byte[]>> events = new ArrayList<>();
-            while (events.stream().noneMatch(ChangeEvent.Unreadable.class::isInstance)) {
+            while (events.stream().noneMatch(ChangeEvent.CollectionChange.class::isInstance)) {
                 events.addAll(feed.poll(Duration.ofSeconds(1)));
             }
             assertThat(events).noneMatch(ChangeEvent.Put.class::isInstance);

@@ -35,8 +35,22 @@ public sealed interface ChangeEvent<K, V> {
     }
 
     /**
-     * An entry cannot be decoded, for example because it was written with another codec or is a Redis hash. Immutable.
+     * A collection was created or updated, and replaces any earlier value of its key. Read its elements with a
+     * {@link CollectionView}. Removing its last element causes a {@link Delete}. A feed with {@link Codec#raw} reports
+     * a {@link Put} instead. Immutable.
      */
+    non-sealed interface CollectionChange<K, V> extends ChangeEvent<K, V> {
+        /** Returns the collection's key. */
+        K key();
+
+        /** Returns the collection's type. */
+        CollectionType type();
+
+        /** Returns the collection's version, which identifies duplicate deliveries. */
+        EntryVersion version();
+    }
+
+    /** An entry cannot be decoded, for example because it was written with another codec. Immutable. */
     non-sealed interface Unreadable<K, V> extends ChangeEvent<K, V> {
 
         /** Returns the key's bytes as UTF-8 text. */

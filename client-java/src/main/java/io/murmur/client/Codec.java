@@ -89,7 +89,14 @@ public interface Codec<T> {
 
     /** Returns a codec for integers as decimal text, the format of {@link Cache#increment} and Redis' {@code INCR}. */
     static Codec<Long> decimal() {
-        return of(number -> string().encode(Long.toString(number)), bytes -> Long.parseLong(string().decode(bytes)));
+        return of(number -> string().encode(Long.toString(number)), bytes -> {
+            try {
+                return Long.parseLong(string().decode(bytes));
+            } catch (NumberFormatException e) {
+                // Its message quotes the whole value.
+                throw new NumberFormatException("not a decimal 64-bit integer");
+            }
+        });
     }
 
     /**

@@ -230,7 +230,9 @@ class CacheTest {
                 .async()
                 .get("k");
 
-        assertBadRequest(get, "cannot decode a stored value of cache 'texts'");
+        assertBadRequest(
+                get,
+                "cannot decode a string of 9 bytes at key 'k' of cache 'texts': cannot parse the JSON as java.lang.Integer");
     }
 
     @Test

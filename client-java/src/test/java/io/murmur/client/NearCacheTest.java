@@ -151,8 +151,8 @@ class NearCacheTest {
             decoded.incrementAndGet();
             return Codec.string().decode(bytes);
         });
-        NearCacheSource<String, String> source = new PlainNearCacheSource<>(
-                ((InternalCache<String, String>) cache.async()).entries(Codec.string()), counting);
+        NearCacheSource<String, String> source = new PlainNearCacheSource<>((InternalCache<String, String>)
+                cluster.client().cache(cache.name(), Codec.string(), counting).async());
         List.of("same", "changed", "deleted").forEach(key -> cache.put(key, "one"));
         Map<String, Found<String>> first = source.revalidate(
                 Map.of("same", Found.nothing(), "changed", Found.nothing(), "deleted", Found.nothing()));

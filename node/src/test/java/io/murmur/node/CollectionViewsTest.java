@@ -187,11 +187,11 @@ class CollectionViewsTest {
         redis.run("RPUSH queue a");
         map.putAll(Map.of("text", "01", "max", Long.toString(Long.MAX_VALUE)));
 
-        assertRejected(() -> set.add("a"), "another type");
-        assertRejected(() -> set.iterator().hasNext(), "another type");
-        assertRejected(() -> queue.receive(HOUR), "another type");
-        assertRejected(() -> cache.sortedSetView("map", TEXT).size(), "another type");
-        assertRejected(() -> map.increment("text", 1), "not a decimal");
+        assertRejected(() -> set.add("a"), "holds a string, not a set");
+        assertRejected(() -> set.iterator().hasNext(), "key 'set' of cache '" + cache.name() + "'");
+        assertRejected(() -> queue.receive(HOUR), "holds a list, not a stream");
+        assertRejected(() -> cache.sortedSetView("map", TEXT).size(), "holds a hash, not a sorted set");
+        assertRejected(() -> map.increment("text", 1), "field 'text' is not a decimal");
         assertRejected(() -> map.increment("max", 1), "overflow");
         assertRejected(() -> map.put("big", "x".repeat(8 << 20)), "limits.max-value-bytes");
         assertRejected(() -> map.removeAll(Collections.nCopies(10_001, "text")), "split it");

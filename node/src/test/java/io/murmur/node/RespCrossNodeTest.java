@@ -270,7 +270,8 @@ class RespCrossNodeTest {
         try (MurmurClient client = cluster.client()) {
             Cache<String, String> cache = TestCluster.strings(client);
             assertThat(cache.get("text")).contains("value");
-            assertThatThrownBy(() -> cache.get("hash")).hasMessageContaining("this key holds a Redis collection");
+            assertThatThrownBy(() -> cache.get("hash"))
+                    .hasMessageContaining("key 'hash' of cache 'default': the key holds a hash, not a string");
         }
     }
 

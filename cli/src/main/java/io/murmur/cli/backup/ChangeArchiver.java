@@ -162,6 +162,8 @@ public final class ChangeArchiver implements AutoCloseable {
                 downloader.reset();
                 startsSnapshot = true;
             }
+            case ChangeEvent.CollectionChange<byte[], TypedValue> ignored ->
+                throw new IllegalStateException("a raw feed reports collections as values");
             case ChangeEvent.Unreadable<byte[], TypedValue> unreadable -> throw unreadable.cause();
         }
     }

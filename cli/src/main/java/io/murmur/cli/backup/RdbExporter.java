@@ -4,7 +4,6 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.PageContext;
@@ -14,6 +13,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.KeyKind;
 import io.murmur.model.ring.Caches;
+import io.murmur.protocol.ExpiringValue;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbDialect;

@@ -197,35 +197,36 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     @Override
     public NearCache<K, V> near(long maxBytes, Duration maxStaleness) {
         Objects.requireNonNull(maxStaleness, "maxStaleness");
-        return new DefaultNearCache<>(
-                new PlainNearCacheSource<>(async.entries(async.keyCodec()), async.valueCodec()),
-                maxBytes,
-                maxStaleness);
+        return new DefaultNearCache<>(new PlainNearCacheSource<>(async), maxBytes, maxStaleness);
     }
 
     @Override
     public <F, T> MapView<F, T> mapView(K key, Codec<F> fieldCodec, Codec<T> valueCodec) {
+        ViewRequests requests = viewRequests(key);
         return new DefaultMapView<>(
-                viewRequests(key),
-                CheckedCodec.ofNames("field", fieldCodec),
-                CheckedCodec.ofValues("value", valueCodec));
+                requests,
+                CheckedCodec.ofNames(requests.key(), "field", fieldCodec),
+                CheckedCodec.ofValues(requests.key(), "value", valueCodec));
     }
 
     @Override
     public <E> SetView<E> setView(K key, Codec<E> memberCodec) {
-        return new DefaultSetView<>(viewRequests(key), CheckedCodec.ofNames("member", memberCodec));
+        ViewRequests requests = viewRequests(key);
+        return new DefaultSetView<>(requests, CheckedCodec.ofNames(requests.key(), "member", memberCodec));
     }
 
     @Override
     public <E> SortedSetView<E> sortedSetView(K key, Codec<E> memberCodec) {
-        return new DefaultSortedSetView<>(viewRequests(key), CheckedCodec.ofNames("member", memberCodec));
+        ViewRequests requests = viewRequests(key);
+        return new DefaultSortedSetView<>(requests, CheckedCodec.ofNames(requests.key(), "member", memberCodec));
     }
 
     @Override
     public <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout) {
+        ViewRequests requests = viewRequests(key);
         return new DefaultQueueView<>(
-                viewRequests(key),
-                CheckedCodec.ofValues("body", bodyCodec),
+                requests,
+                CheckedCodec.ofValues(requests.key(), "body", bodyCodec),
                 Durations.checkTtl("visibilityTimeout", visibilityTimeout).toMillis());
     }
 

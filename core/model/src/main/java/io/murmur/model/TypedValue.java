@@ -25,6 +25,9 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
     /** The position in a root of the unique part of its collection id, after the total size and the slot. */
     private static final int ROOT_ID_OFFSET = Long.BYTES + Short.BYTES;
 
+    /** The length of the total size and the collection id, with which every root starts. */
+    public static final int ROOT_FIXED_BYTES = ROOT_ID_OFFSET + 2 * Long.BYTES;
+
     /** The kind of a value, with its code in messages and files. */
     public enum Kind {
         /** Bytes that an application chose. */

@@ -5,6 +5,7 @@ import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,12 @@ public final class MurmurSourceTask extends SourceTask {
             records.add(record);
         } else if (change instanceof ChangeEvent.Delete<byte[], byte[]> removed) {
             records.add(record(removed.key(), null));
+        } else if (change instanceof ChangeEvent.CollectionChange<byte[], byte[]> collection) {
+            LOG.debug(
+                    "'{}' is not sent to topic {}, because its type is {}",
+                    new String(collection.key(), StandardCharsets.UTF_8),
+                    topic,
+                    collection.type());
         } else if (change instanceof ChangeEvent.Unreadable<byte[], byte[]> unreadable) {
             LOG.warn(
                     "'{}' is not sent to topic {}: {}",

@@ -2,6 +2,7 @@ package io.murmur.migration.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.murmur.model.NameFormat;
 import io.murmur.model.Slots;
 import java.util.Arrays;
 
@@ -11,7 +12,6 @@ import java.util.Arrays;
  * @param name not copied, and must not be modified
  */
 public record DatabaseKey(int database, byte[] name) {
-    private static final int SHOWN_BYTES = 200;
 
     /**
      * The key that Murmur has from the start of a migration until its cut-over. With {@code PSYNC}, it records how much
@@ -37,11 +37,6 @@ public record DatabaseKey(int database, byte[] name) {
     /** Returns the quoted name for messages, with bytes other than printable ASCII escaped as in {@code redis-cli}. */
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder("'");
-        for (int i = 0; i < Math.min(name.length, SHOWN_BYTES); i++) {
-            text.append(
-                    name[i] >= ' ' && name[i] <= '~' ? String.valueOf((char) name[i]) : "\\x%02x".formatted(name[i]));
-        }
-        return text + (name.length > SHOWN_BYTES ? "...'" : "'") + (database == 0 ? "" : " in database " + database);
+        return NameFormat.quote(name) + (database == 0 ? "" : " in database " + database);
     }
 }

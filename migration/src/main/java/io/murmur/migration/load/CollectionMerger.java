@@ -1,12 +1,12 @@
 package io.murmur.migration.load;
 
-import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.tree.Cursor;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PagedTree;
 import io.murmur.datatypes.tree.Root;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.ExpiringValue;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

@@ -1,6 +1,5 @@
 package io.murmur.migration.load;
 
-import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.collection.StringPages;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
@@ -10,6 +9,7 @@ import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.ExpiringValue;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.value.RdbValueConverter;

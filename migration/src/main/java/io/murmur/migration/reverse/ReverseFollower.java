@@ -234,6 +234,8 @@ public final class ReverseFollower implements Follower {
                                     : "the change feed of database " + database + " has fallen too far behind");
                 }
             }
+            case ChangeEvent.CollectionChange<byte[], TypedValue> ignored ->
+                throw new IllegalStateException("a raw feed reports collections as values");
             case ChangeEvent.Unreadable<byte[], TypedValue> unreadable -> throw unreadable.cause();
         }
     }

@@ -3,8 +3,8 @@ package io.murmur.migration.verify;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.datatypes.stream.StreamHistory;
-import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.RedisKeyState;
+import io.murmur.model.NameFormat;
 import io.murmur.redis.rdb.RedisValue;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -259,7 +259,7 @@ final class StateComparison {
     }
 
     private static String quote(byte[] name) {
-        return new DatabaseKey(0, name).toString();
+        return NameFormat.quote(name);
     }
 
     private static @Nullable String first(@Nullable String... differences) {

@@ -3,6 +3,7 @@ package io.murmur.quorum.paxos;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
+import io.murmur.model.DataType;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -10,6 +11,7 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ExpiringValue;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.TagEnvelope;
@@ -106,7 +108,13 @@ public record ClientOperation(
                         : new Update.Remove<>(new OperationOutcome.Completed(true, currentValue));
             case AtomicOperation.Expire it -> expire(entry, it.timeToLiveMillis(), wallMillis, APPLIED);
             case AtomicOperation.GetAndTouch it ->
-                expire(entry, it.timeToLiveMillis(), wallMillis, new OperationOutcome.Completed(true, currentValue));
+                entry != null && entry.value().isCollection()
+                        ? invalid(DataType.STRING.mismatch(entry.value()))
+                        : expire(
+                                entry,
+                                it.timeToLiveMillis(),
+                                wallMillis,
+                                new OperationOutcome.Completed(true, currentValue));
             case AtomicOperation.Increment it -> increment(it, entry, wallMillis);
         };
     }
@@ -196,14 +204,15 @@ public record ClientOperation(
         if (entry == null) {
             return notApplied(null);
         }
-        // The expiry time of a collection's cell also depends on the TTLs of its elements.
-        return entry.value().isCollection()
-                ? invalid("this key holds a Redis collection, such as a hash; set its TTL with a Redis client")
-                : put(entry.value(), timeToLiveMillis, entry, wallMillis, outcome);
+        ExpiringValue next = ExpiringValue.of(entry.value(), expiresAtMillis(timeToLiveMillis, entry, wallMillis));
+        return new Update.Put<>(next.value(), next.expiresAtMillis(), outcome);
     }
 
     private Update<OperationOutcome> increment(
             AtomicOperation.Increment it, Cell.@Nullable Live current, long wallMillis) {
+        if (current != null && current.value().isCollection()) {
+            return invalid(DataType.STRING.mismatch(current.value()));
+        }
         Long number = current == null ? Long.valueOf(0) : number(current.value());
         if (number == null) {
             return invalid("the value is not an integer or out of range");
@@ -240,12 +249,16 @@ public record ClientOperation(
             Cell.@Nullable Live previous,
             long wallMillis,
             OperationOutcome outcome) {
+        return new Update.Put<>(value, expiresAtMillis(timeToLiveMillis, previous, wallMillis), outcome);
+    }
+
+    private long expiresAtMillis(long timeToLiveMillis, Cell.@Nullable Live previous, long wallMillis) {
         if (timeToLiveMillis != AtomicOperation.TTL_KEEP) {
-            return new Update.Put<>(value, CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis), outcome);
+            return CallLimits.expiry(timeToLiveMillis, defaultTtl, wallMillis);
         }
         return previous == null
-                ? put(value, ClientRequest.TTL_CACHE_DEFAULT, null, wallMillis, outcome)
-                : new Update.Put<>(value, previous.expiresAtMillis(), outcome);
+                ? CallLimits.expiry(ClientRequest.TTL_CACHE_DEFAULT, defaultTtl, wallMillis)
+                : ExpiringValue.keyExpiresAtMillis(previous);
     }
 
     private static Update<OperationOutcome> notApplied(@Nullable TypedValue currentValue) {

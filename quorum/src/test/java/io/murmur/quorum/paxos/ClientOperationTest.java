@@ -201,10 +201,16 @@ class ClientOperationTest {
     }
 
     @Test
-    void expireRejectsRedisCollection() {
-        Cell.Live hash = expiring(new TypedValue(TypedValue.Kind.HASH, new byte[0]));
+    void operationsOnStringsNameTheTypeOfACollection() {
+        Cell.Live hash = expiring(new TypedValue(TypedValue.Kind.HASH, new byte[1]));
 
-        assertThat(step(new AtomicOperation.Expire(TTL), hash).result()).isInstanceOf(OperationOutcome.Invalid.class);
+        for (AtomicOperation operation :
+                List.of(new AtomicOperation.GetAndTouch(TTL), new AtomicOperation.Increment(1, TTL))) {
+            assertThat(step(operation, hash).result())
+                    .isInstanceOfSatisfying(
+                            OperationOutcome.Invalid.class,
+                            invalid -> assertThat(invalid.detail()).contains("holds a hash, not a string"));
+        }
     }
 
     // Increments.

@@ -75,7 +75,7 @@ public final class AtomicOperations<K, V> {
             try {
                 TypedValue placeholder = codec.blockingPlaceholder(reply.result());
                 if (placeholder == null) {
-                    future.complete(codec.change(reply.result(), reply.trace()));
+                    future.complete(codec.change(key, reply.result(), reply.trace()));
                 } else {
                     replacePlaceholder(placeholder);
                 }
@@ -90,7 +90,7 @@ public final class AtomicOperations<K, V> {
                             key,
                             () -> new AtomicOperation.CompareAndSet(placeholder, codec.value(value), options.wireTtl()),
                             options,
-                            codec::change)
+                            (result, trace) -> codec.change(key, result, trace))
                     .whenComplete((change, failure) -> {
                         if (change == null) {
                             future.completeExceptionally(failure);
@@ -110,7 +110,7 @@ public final class AtomicOperations<K, V> {
                 key,
                 () -> new AtomicOperation.Replace(codec.value(value), options.wireUpdateTtl()),
                 options,
-                codec::change);
+                (result, trace) -> codec.change(key, result, trace));
     }
 
     public CompletableFuture<ConditionalResult<V>> compareAndSet(
@@ -153,7 +153,7 @@ public final class AtomicOperations<K, V> {
             Function<TypedValue, AtomicOperation> expecting,
             DefaultRequestOptions options) {
         ResultMapper<CompletableFuture<ConditionalResult<V>>> retryIfEquivalent = (result, trace) -> {
-            ConditionalResult<V> change = codec.change(result, trace);
+            ConditionalResult<V> change = codec.change(key, result, trace);
             return !change.applied()
                             && change.currentValue()
                                     .filter(found -> codec.isEquivalent(found, expected))
@@ -186,11 +186,16 @@ public final class AtomicOperations<K, V> {
                 key,
                 () -> new AtomicOperation.GetAndPut(codec.value(value), options.wireUpdateTtl()),
                 options,
-                codec::previousValue);
+                (result, trace) -> codec.previousValue(key, result));
     }
 
     public CompletableFuture<Optional<V>> getAndDelete(K key, DefaultRequestOptions options) {
-        return update("getAndDelete", key, AtomicOperation.GetAndRemove::new, options, codec::previousValue);
+        return update(
+                "getAndDelete",
+                key,
+                AtomicOperation.GetAndRemove::new,
+                options,
+                (result, trace) -> codec.previousValue(key, result));
     }
 
     public CompletableFuture<Boolean> expire(K key, DefaultRequestOptions options) {
@@ -206,21 +211,21 @@ public final class AtomicOperations<K, V> {
         CompletableFuture<Optional<V>> future =
                 requests.router().observed("getAndTouch", requests.cacheName(), new CompletableFuture<>());
         try {
-            touch(call(codec.key(key), new AtomicOperation.GetAndTouch(options.wireTtl()), options), future);
+            touch(key, call(codec.key(key), new AtomicOperation.GetAndTouch(options.wireTtl()), options), future);
         } catch (MurmurException e) {
             future.completeExceptionally(e);
         }
         return future;
     }
 
-    private void touch(PendingCall call, CompletableFuture<Optional<V>> future) {
+    private void touch(K key, PendingCall call, CompletableFuture<Optional<V>> future) {
         Futures.forwardFailure(
                 requests.send(call).thenApply(CacheCodec::changed).thenAccept(changed -> {
                     if (changed.applied() && changed.value() == null) {
                         // An earlier attempt was applied, but its value was too large to record for retries.
-                        touch(call.repetition(), future);
+                        touch(key, call.repetition(), future);
                     } else {
-                        future.complete(codec.visibleValue(changed.value()));
+                        future.complete(codec.previousValue(key, changed));
                     }
                 }),
                 future);
@@ -255,6 +260,7 @@ public final class AtomicOperations<K, V> {
                 true,
                 false,
                 options);
+        call.nameKeyInErrors();
         return call.after(tags);
     }
 }

@@ -78,7 +78,7 @@ public final class BatchOperations<K, V> {
     }
 
     private CompletableFuture<BatchResult<K, ReadResult<V>>> read(PendingCall call, List<Item<K>> chunk) {
-        return submit(call, chunk, (result, key, found) -> found.put(key, codec.read(result, null)));
+        return submit(call, chunk, (result, key, found) -> found.put(key, codec.read(key, result, null)));
     }
 
     /**

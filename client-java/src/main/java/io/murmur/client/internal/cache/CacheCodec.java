@@ -14,6 +14,7 @@ import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
 import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.result.DataErrors;
 import io.murmur.client.internal.result.DefaultCacheDescription;
 import io.murmur.client.internal.result.DefaultConditionalResult;
 import io.murmur.client.internal.result.DefaultEntryVersion;
@@ -24,11 +25,13 @@ import io.murmur.client.internal.result.Failures;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.NameFormat;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ExpiringValue;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -76,7 +79,7 @@ public final class CacheCodec<K, V> {
         try {
             return keys.decode(key.bytes());
         } catch (RuntimeException e) {
-            throw badRequest("cannot decode a stored key of cache '" + name + "': " + e.getMessage(), e);
+            throw DataErrors.undecodable(key, "the key", e);
         }
     }
 
@@ -84,7 +87,7 @@ public final class CacheCodec<K, V> {
     public K exactKey(Key key) {
         K decoded = decodedKey(key);
         if (!key(decoded).equals(key)) {
-            throw badRequest("the key codec cannot represent a stored key of cache '" + name + "'", null);
+            throw badRequest("the key codec cannot represent the stored " + NameFormat.of(key), null);
         }
         return decoded;
     }
@@ -169,18 +172,22 @@ public final class CacheCodec<K, V> {
 
     public static Result succeeded(Result result, @Nullable RequestTrace trace, PendingCall call) {
         if (result instanceof ClientReply.Failed failed) {
-            throw Failures.toException(failed.failure(), call.effect(), trace);
+            MurmurException error = Failures.toException(failed.failure(), call.effect(), trace);
+            Key key = call.keyInErrors();
+            throw key != null && error instanceof InvalidRequestException rejection
+                    ? DataErrors.at(key, rejection)
+                    : error;
         }
         return result;
     }
 
-    public ReadResult<V> read(Result result, @Nullable RequestTrace trace) {
+    public ReadResult<V> read(K key, Result result, @Nullable RequestTrace trace) {
         if (!(result instanceof ClientReply.Value value)) {
             throw unexpected(result);
         }
         Cell.Live live = value.cell() == null || isHidden(value.cell().value()) ? null : value.cell();
         return new DefaultReadResult<>(
-                live == null ? Optional.empty() : Optional.of(decoded(live.value())),
+                live == null ? Optional.empty() : Optional.of(decoded(key, live.value())),
                 version(value.seen()),
                 live == null || live.expiresAtMillis() == Cell.NEVER
                         ? Optional.empty()
@@ -205,11 +212,12 @@ public final class CacheCodec<K, V> {
         }
         // The estimated cluster time lags by a network delay, so it may precede the write.
         long nowMillis = Math.max(clusterMillis, cell.version().wallMillis());
+        long expiresAtMillis = ExpiringValue.keyExpiresAtMillis(cell);
         return new DefaultTtlResult(
                 true,
-                cell.expiresAtMillis() == Cell.NEVER
+                expiresAtMillis == Cell.NEVER
                         ? Optional.empty()
-                        : Optional.of(Duration.ofMillis(Math.max(1, cell.expiresAtMillis() - nowMillis))));
+                        : Optional.of(Duration.ofMillis(Math.max(1, expiresAtMillis - nowMillis))));
     }
 
     static ClientReply.Changed changed(Result result) {
@@ -219,21 +227,22 @@ public final class CacheCodec<K, V> {
         throw unexpected(result);
     }
 
-    ConditionalResult<V> change(Result result, @Nullable RequestTrace trace) {
+    ConditionalResult<V> change(K key, Result result, @Nullable RequestTrace trace) {
         ClientReply.Changed changed = changed(result);
         return new DefaultConditionalResult<>(
                 changed.applied(),
-                visibleValue(changed.value()),
+                visibleValue(key, changed.value()),
                 version(changed.version()),
                 Optional.ofNullable(trace));
     }
 
-    Optional<V> previousValue(Result result, @Nullable RequestTrace ignored) {
-        return visibleValue(changed(result).value());
+    Optional<V> previousValue(K key, Result result) {
+        return DataErrors.afterChange(() -> visibleValue(key, changed(result).value()));
     }
 
-    Optional<V> visibleValue(@Nullable TypedValue value) {
-        return value == null || isHidden(value) ? Optional.empty() : Optional.of(decoded(value));
+    /** Decodes a value; empty if it is null or {@linkplain #isHidden hidden}. */
+    public Optional<V> visibleValue(K key, @Nullable TypedValue value) {
+        return value == null || isHidden(value) ? Optional.empty() : Optional.of(decoded(key, value));
     }
 
     /**
@@ -244,6 +253,11 @@ public final class CacheCodec<K, V> {
     TypedValue blockingPlaceholder(Result result) {
         TypedValue value = changed(result).value();
         return !changed(result).applied() && value != null && isHidden(value) ? value : null;
+    }
+
+    /** Returns whether a value is a collection, and the value codec cannot decode collections. */
+    public boolean needsView(TypedValue value) {
+        return value.isCollection() && !(values instanceof RawCodec);
     }
 
     private boolean isHidden(TypedValue value) {
@@ -266,14 +280,15 @@ public final class CacheCodec<K, V> {
     }
 
     /** Decodes a value that is not {@linkplain #isHidden hidden}. */
-    public V decoded(TypedValue stored) {
+    public V decoded(K key, TypedValue stored) {
         try {
             V value = values instanceof RawCodec<V> raw
                     ? raw.fromStored().apply(stored)
                     : values.decode(RawCodec.checkReadable(stored).bytes());
             return Objects.requireNonNull(value, "the codec returned null");
         } catch (RuntimeException e) {
-            throw badRequest("cannot decode a stored value of cache '" + name + "': " + e.getMessage(), e);
+            throw DataErrors.undecodable(
+                    key(key), stored.isString() ? "a string of " + stored.length() + " bytes" : "the value", e);
         }
     }
 

@@ -60,7 +60,7 @@ public final class ComputeOperations<K, V> {
         CompletableFuture<Optional<V>> future =
                 requests.router().observed(operation, requests.cacheName(), new CompletableFuture<>());
         try {
-            new Computation(codec.key(key), function, options, executor, future).enqueue();
+            new Computation(key, function, options, executor, future).enqueue();
         } catch (MurmurException e) {
             future.completeExceptionally(e);
         }
@@ -69,6 +69,7 @@ public final class ComputeOperations<K, V> {
 
     /** The state of one operation. Its steps run one after another. */
     private final class Computation {
+        private final K name;
         private final Key key;
         private final UnaryOperator<Optional<V>> function;
         private final DefaultRequestOptions options;
@@ -79,12 +80,13 @@ public final class ComputeOperations<K, V> {
         private int conflicts;
 
         Computation(
-                Key key,
+                K name,
                 UnaryOperator<Optional<V>> function,
                 DefaultRequestOptions options,
                 Executor executor,
                 CompletableFuture<Optional<V>> future) {
-            this.key = key;
+            this.name = name;
+            this.key = codec.key(name);
             this.function = function;
             this.options = options;
             this.executor = executor;
@@ -135,6 +137,7 @@ public final class ComputeOperations<K, V> {
             TypedValue stored = cell == null ? null : cell.value();
             // The function may modify its argument, which is the array itself with Codec.bytes().
             Optional<V> before = codec.visibleValue(
+                    name,
                     stored == null ? null : stored.withBytes(stored.bytes().clone()));
             Optional<V> after = function.apply(before);
             if (after.isPresent()) {

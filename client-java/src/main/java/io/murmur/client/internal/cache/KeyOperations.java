@@ -35,11 +35,11 @@ public final class KeyOperations<K, V> {
                 "get",
                 key,
                 options,
-                (result, trace) -> codec.read(result, trace).value());
+                (result, trace) -> codec.read(key, result, trace).value());
     }
 
     public CompletableFuture<ReadResult<V>> read(K key, DefaultRequestOptions options) {
-        return read("get", key, options, codec::read);
+        return read("get", key, options, (result, trace) -> codec.read(key, result, trace));
     }
 
     private <T> CompletableFuture<T> read(

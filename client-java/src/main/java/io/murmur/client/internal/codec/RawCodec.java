@@ -1,6 +1,7 @@
 package io.murmur.client.internal.codec;
 
 import io.murmur.client.Codec;
+import io.murmur.model.DataType;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import java.util.function.BiFunction;
@@ -27,12 +28,11 @@ public record RawCodec<T>(Function<T, TypedValue> toStored, Function<TypedValue,
     /** Returns its argument, or throws an {@link IllegalArgumentException} if it is a collection or a root. */
     public static TypedValue checkReadable(TypedValue value) {
         if (value.isPagedString()) {
-            throw new IllegalArgumentException("this key holds a string of more than " + Limits.VALUE_CEILING_BYTES
+            throw new IllegalArgumentException("the key holds a string of more than " + Limits.VALUE_CEILING_BYTES
                     + " bytes; read it with a Redis client");
         }
         if (value.isCollection()) {
-            throw new IllegalArgumentException(
-                    "this key holds a Redis collection, such as a hash; read it with a Redis client or a view");
+            throw new IllegalArgumentException(DataType.STRING.mismatch(value));
         }
         return value;
     }

@@ -40,6 +40,7 @@ public final class PendingCall {
     /** Whether to prefer the key's first replica, which all keys of a batch share, over round-robin selection. */
     private final boolean prefersFirstReplica;
 
+    private @Nullable Key keyInErrors;
     private boolean isPinnedToRegion;
     private boolean retriesUntilDeadline;
     private final long deadlineNanos;
@@ -142,6 +143,16 @@ public final class PendingCall {
 
     boolean isPinnedToRegion() {
         return isPinnedToRegion;
+    }
+
+    /** Makes a node's rejection name the key, because the reason may be the value that is stored there. */
+    public void nameKeyInErrors() {
+        keyInErrors = key;
+    }
+
+    /** Returns the key that a node's rejection names, if any. */
+    public @Nullable Key keyInErrors() {
+        return keyInErrors;
     }
 
     public @Nullable Key key() {

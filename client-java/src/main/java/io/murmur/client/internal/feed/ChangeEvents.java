@@ -1,6 +1,7 @@
 package io.murmur.client.internal.feed;
 
 import io.murmur.client.ChangeEvent;
+import io.murmur.client.CollectionType;
 import io.murmur.client.EntryVersion;
 import io.murmur.client.MurmurException;
 import java.time.Instant;
@@ -16,6 +17,9 @@ final class ChangeEvents {
             implements ChangeEvent.Put<K, V> {}
 
     record Delete<K, V>(K key) implements ChangeEvent.Delete<K, V> {}
+
+    record CollectionChange<K, V>(K key, CollectionType type, EntryVersion version)
+            implements ChangeEvent.CollectionChange<K, V> {}
 
     record Unreadable<K, V>(String key, MurmurException cause) implements ChangeEvent.Unreadable<K, V> {}
 

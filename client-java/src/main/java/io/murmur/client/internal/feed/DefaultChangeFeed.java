@@ -3,15 +3,19 @@ package io.murmur.client.internal.feed;
 import io.murmur.client.BatchResult;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
+import io.murmur.client.CollectionType;
 import io.murmur.client.EntryVersion;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.OverloadedException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.result.DefaultBatchResult;
+import io.murmur.model.DataType;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.feed.ConsumerGroupState;
@@ -47,6 +51,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     private static final int MAX_REMEMBERED_KEYS = 100_000;
 
     private final InternalCache<K, V> cache;
+    private final InternalCache<Key, TypedValue> stored;
     private final FeedRequests calls;
     private final @Nullable ConsumerGroupMember member;
     private final FeedCursors cursors = new FeedCursors();
@@ -70,6 +75,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     /** Creates a standalone feed, which consumes all keys. */
     public DefaultChangeFeed(InternalCache<K, V> cache, ChangePosition position) {
         this.cache = cache;
+        this.stored = cache.stored(RawCodec.ALL);
         this.calls = new FeedRequests(cache);
         this.member = null;
         cursors.assign(IntStream.range(0, ConsumerGroupState.SHARES)
@@ -79,6 +85,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
 
     public DefaultChangeFeed(InternalCache<K, V> cache, String group) {
         this.cache = cache;
+        this.stored = cache.stored(RawCodec.ALL);
         this.calls = new FeedRequests(cache);
         this.member = new ConsumerGroupMember(cache, group);
     }
@@ -198,6 +205,9 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
         if (change instanceof ChangeEvent.Put<K, V> put) {
             return isAssigned(cache.codec().key(put.key()));
         }
+        if (change instanceof ChangeEvent.CollectionChange<K, V> collection) {
+            return isAssigned(cache.codec().key(collection.key()));
+        }
         return !(change instanceof ChangeEvent.Delete<K, V> removed)
                 || isAssigned(cache.codec().key(removed.key()));
     }
@@ -249,34 +259,28 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
     private List<Key> collectChanges(
             List<Key> changedKeys, Map<Key, ClientReply.Value> values, List<ChangeEvent<K, V>> changes) {
         Map<Key, K> keys = new LinkedHashMap<>();
-        List<K> unread = new ArrayList<>();
+        List<Key> unread = new ArrayList<>();
         for (Key key : changedKeys) {
             try {
                 K decoded = cache.codec().exactKey(key);
                 keys.put(key, decoded);
                 if (!values.containsKey(key)) {
-                    unread.add(decoded);
+                    unread.add(key);
                 }
             } catch (MurmurException e) {
                 changes.add(new ChangeEvents.Unreadable<>(text(key), e));
             }
         }
-        BatchResult<K, ReadResult<V>> read = read(unread);
+        BatchResult<Key, ReadResult<TypedValue>> read = read(unread);
         List<Key> remaining = new ArrayList<>();
         keys.forEach((key, decoded) -> {
             ClientReply.Value value = values.get(key);
-            MurmurException failure = read.failed().get(decoded);
-            ReadResult<V> found = null;
-            try {
-                found = value == null
-                        ? read.succeeded().get(decoded)
-                        : cache.codec().read(value, null);
-            } catch (InvalidRequestException e) {
-                failure = e;
-            }
+            MurmurException failure = read.failed().get(key);
+            ReadResult<TypedValue> found =
+                    value == null ? read.succeeded().get(key) : stored.codec().read(key, value, null);
             if (found != null) {
                 if (recordIfChanged(key, found)) {
-                    changes.add(change(decoded, found));
+                    changes.add(change(key, decoded, found));
                 }
             } else if (failure instanceof InvalidRequestException) {
                 changes.add(new ChangeEvents.Unreadable<>(text(key), failure));
@@ -287,12 +291,12 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
         return remaining;
     }
 
-    /** Reads keys at QUORUM. Throws on any failure other than an unreadable value or a full reply. */
-    private BatchResult<K, ReadResult<V>> read(List<K> keys) {
+    /** Reads keys at QUORUM. Throws on any failure other than a rejected key or a full reply. */
+    private BatchResult<Key, ReadResult<TypedValue>> read(List<Key> keys) {
         if (keys.isEmpty()) {
             return new DefaultBatchResult<>(Map.of(), Map.of());
         }
-        BatchResult<K, ReadResult<V>> read = Futures.await(cache.peekAll(keys, FeedRequests.QUORUM));
+        BatchResult<Key, ReadResult<TypedValue>> read = Futures.await(stored.peekAll(keys, FeedRequests.QUORUM));
         for (MurmurException failure : read.failed().values()) {
             boolean isReplyFull =
                     failure instanceof OverloadedException && !read.succeeded().isEmpty();
@@ -307,7 +311,7 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
         return new String(key.bytes(), StandardCharsets.UTF_8);
     }
 
-    private boolean recordIfChanged(Key key, ReadResult<V> found) {
+    private boolean recordIfChanged(Key key, ReadResult<?> found) {
         DeliveredState now =
                 new DeliveredState(found.version().orElse(null), found.value().isPresent());
         // Reinsert the key, so that the least recently seen key is evicted first.
@@ -316,11 +320,24 @@ public final class DefaultChangeFeed<K, V> implements ChangeFeed<K, V> {
         return !now.equals(before);
     }
 
-    private ChangeEvent<K, V> change(K key, ReadResult<V> found) {
-        Optional<EntryVersion> version = found.version();
-        return found.value().isPresent() && version.isPresent()
-                ? new ChangeEvents.Put<>(key, found.value().get(), version.get(), found.expiresAt(), found.tags())
-                : new ChangeEvents.Delete<>(key);
+    private ChangeEvent<K, V> change(Key key, K decodedKey, ReadResult<TypedValue> found) {
+        TypedValue value = found.value().orElse(null);
+        EntryVersion version = found.version().orElse(null);
+        if (value == null || version == null) {
+            return new ChangeEvents.Delete<>(decodedKey);
+        }
+        if (cache.codec().needsView(value)) {
+            return new ChangeEvents.CollectionChange<>(
+                    decodedKey, CollectionType.valueOf(DataType.of(value).name()), version);
+        }
+        try {
+            Optional<V> decoded = cache.codec().visibleValue(decodedKey, value);
+            return decoded.isPresent()
+                    ? new ChangeEvents.Put<>(decodedKey, decoded.get(), version, found.expiresAt(), found.tags())
+                    : new ChangeEvents.Delete<>(decodedKey);
+        } catch (InvalidRequestException e) {
+            return new ChangeEvents.Unreadable<>(text(key), e);
+        }
     }
 
     private static void pause(Duration duration, long endNanos) {

@@ -5,6 +5,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.NearCache;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
@@ -20,11 +21,13 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
     private final InternalCache<K, TypedValue> cache;
     private final Cache<K, TypedValue> entries;
     private final Codec<V> values;
+    private final CacheCodec<K, V> codec;
 
-    public PlainNearCacheSource(InternalCache<K, TypedValue> cache, Codec<V> values) {
-        this.cache = cache;
+    public PlainNearCacheSource(InternalCache<K, V> source) {
+        this.cache = source.entries(source.keyCodec());
         this.entries = cache.synchronous();
-        this.values = values;
+        this.values = source.valueCodec();
+        this.codec = source.codec();
     }
 
     @Override
@@ -39,18 +42,18 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
 
     @Override
     public Found<V> find(K key) {
-        return updated(Found.nothing(), entries.read(key));
+        return updated(key, Found.nothing(), entries.read(key));
     }
 
-    private Found<V> updated(Found<V> previous, ReadResult<TypedValue> read) {
-        Found<V> found = previous.revalidated(read, this::found);
+    private Found<V> updated(K key, Found<V> previous, ReadResult<TypedValue> read) {
+        Found<V> found = previous.revalidated(read, entry -> found(key, entry));
         return found == null ? Found.<V>nothing().readAs(read) : found;
     }
 
-    private Found<V> found(TypedValue entry) {
+    private Found<V> found(K key, TypedValue entry) {
         return entry.isPlaceholder()
                 ? Found.nothing()
-                : new Found<>(Optional.of(values.decode(entry.bytes())), entry.length());
+                : new Found<>(Optional.of(codec.decoded(key, entry)), entry.length());
     }
 
     @Override
@@ -61,7 +64,7 @@ public final class PlainNearCacheSource<K, V> implements NearCacheSource<K, V> {
         before.forEach((key, previous) -> {
             ReadResult<TypedValue> read = reads.get(key);
             if (read != null) {
-                now.put(key, updated(previous, read));
+                now.put(key, updated(key, previous, read));
             }
         });
         return now;

@@ -2,7 +2,10 @@ package io.murmur.client.internal.view;
 
 import io.murmur.client.Codec;
 import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.internal.result.DataErrors;
+import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.NameFormat;
 import io.murmur.protocol.ViewElement;
 import java.util.Collection;
 import java.util.List;
@@ -11,23 +14,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the elements of a view, and reports invalid data as a bad request. Thread-safe. */
 public final class CheckedCodec<T> {
+    private final Key key;
     private final String role;
     private final Codec<T> codec;
 
-    private CheckedCodec(String role, Codec<T> codec) {
+    private CheckedCodec(Key key, String role, Codec<T> codec) {
+        this.key = key;
         this.role = role;
         this.codec = codec;
     }
 
-    /** Wraps a codec for values. Error messages refer to them as {@code role}. */
-    public static <T> CheckedCodec<T> ofValues(String role, Codec<T> codec) {
-        return new CheckedCodec<>(role, Objects.requireNonNull(codec, role + "Codec"));
+    /** Wraps a codec for the values at a key. Error messages refer to them as {@code role}. */
+    public static <T> CheckedCodec<T> ofValues(Key key, String role, Codec<T> codec) {
+        return new CheckedCodec<>(key, role, Objects.requireNonNull(codec, role + "Codec"));
     }
 
     /** Wraps a codec for fields or members, which nodes identify by their bytes. */
-    public static <T> CheckedCodec<T> ofNames(String role, Codec<T> codec) {
+    public static <T> CheckedCodec<T> ofNames(Key key, String role, Codec<T> codec) {
         return new CheckedCodec<>(
-                role, Objects.requireNonNull(codec, role + "Codec").canonical());
+                key, role, Objects.requireNonNull(codec, role + "Codec").canonical());
     }
 
     byte[] encode(T element) {
@@ -58,13 +63,19 @@ public final class CheckedCodec<T> {
     }
 
     T decode(byte @Nullable [] bytes) {
+        return decode(bytes, null);
+    }
+
+    /** Decodes the value of a field, which an error then names. */
+    T decode(byte @Nullable [] bytes, byte @Nullable [] field) {
         if (bytes == null) {
-            throw CacheCodec.badRequest("the stored element has no '" + role + "' field", null);
+            throw CacheCodec.badRequest("an element at " + NameFormat.of(key) + " has no '" + role + "' field", null);
         }
         try {
             return Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
         } catch (RuntimeException e) {
-            throw CacheCodec.badRequest("cannot decode a stored " + role + ": " + e.getMessage(), e);
+            String place = field == null ? "" : " in field " + NameFormat.quote(field);
+            throw DataErrors.undecodable(key, "a " + role + " of " + bytes.length + " bytes" + place, e);
         }
     }
 }

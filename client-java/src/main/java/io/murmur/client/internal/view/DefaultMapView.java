@@ -25,7 +25,7 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     public Optional<V> get(F field) {
         return requests.elements(Opcode.MAP_GET, fieldCodec.name(field))
                 .findFirst()
-                .map(found -> valueCodec.decode(found.value()));
+                .map(found -> valueCodec.decode(found.value(), found.name()));
     }
 
     @Override
@@ -96,6 +96,6 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     }
 
     private Map.Entry<F, V> decode(ViewElement element) {
-        return Map.entry(fieldCodec.decode(element.name()), valueCodec.decode(element.value()));
+        return Map.entry(fieldCodec.decode(element.name()), valueCodec.decode(element.value(), element.name()));
     }
 }

@@ -53,7 +53,7 @@ public final class ViewRequests {
         return DefaultRequestOptions.of(readOptions.consistency(new DefaultConsistencyLevel(level)));
     }
 
-    Key key() {
+    public Key key() {
         return key;
     }
 
@@ -110,6 +110,7 @@ public final class ViewRequests {
                 type.isWrite(),
                 mayBeSlow,
                 options);
+        call.nameKeyInErrors();
         if (type.isWrite() || type == Opcode.QUEUE_AWAIT) {
             call.shareCoordinator();
         }

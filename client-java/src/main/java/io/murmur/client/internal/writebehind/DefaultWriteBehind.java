@@ -45,10 +45,11 @@ public final class DefaultWriteBehind<K, V> implements WriteBehind<K, V> {
         Set<K> deleted = new LinkedHashSet<>();
         for (UnwrittenRow row : rows) {
             TypedValue value = row.value();
+            K key = codec.exactKey(row.key());
             if (value == null) {
-                deleted.add(codec.exactKey(row.key()));
+                deleted.add(key);
             } else {
-                values.put(codec.exactKey(row.key()), codec.decoded(value));
+                values.put(key, codec.decoded(key, value));
             }
         }
         writer.writeAll(values, deleted);

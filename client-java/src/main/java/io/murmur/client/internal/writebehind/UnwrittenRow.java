@@ -18,9 +18,11 @@ record UnwrittenRow(Key key, @Nullable TypedValue stored, boolean expires) {
         return stored == null || stored.isPlaceholder() ? null : stored;
     }
 
-    /** Returns whether this change must be written to the database. */
+    /** Returns whether this change must be written to the database. A collection is not a row. */
     boolean shouldWrite(DefaultWriteBehindOptions options) {
-        return value() != null
-                || (stored == null ? options.propagatesDeletes() : stored.kind() == TypedValue.Kind.PENDING_DELETION);
+        if (stored == null) {
+            return options.propagatesDeletes();
+        }
+        return stored.isPlaceholder() ? stored.kind() == TypedValue.Kind.PENDING_DELETION : !stored.isCollection();
     }
 }

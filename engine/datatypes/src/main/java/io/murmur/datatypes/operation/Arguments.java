@@ -1,6 +1,7 @@
 package io.murmur.datatypes.operation;
 
 import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.model.DataType;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
@@ -11,6 +12,16 @@ import java.util.function.Predicate;
 record Arguments(ViewOperation operation) {
     ViewOperation.Opcode type() {
         return operation.type();
+    }
+
+    /** Returns the type that the key must hold. */
+    DataType dataType() {
+        return switch (type().structure()) {
+            case MAP -> DataType.HASH;
+            case SET -> DataType.SET;
+            case SORTED_SET -> DataType.SORTED_SET;
+            case QUEUE -> DataType.STREAM;
+        };
     }
 
     List<ViewElement> elements() {

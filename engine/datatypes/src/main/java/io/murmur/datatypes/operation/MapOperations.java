@@ -5,6 +5,7 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.ScanPage;
 import io.murmur.model.Cell;
+import io.murmur.model.NameFormat;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import java.nio.charset.StandardCharsets;
@@ -70,10 +71,12 @@ final class MapOperations {
         HashFields.Field field = hash.get(name);
         Long current = field == null ? Long.valueOf(0) : parseCounter(field.value());
         if (current == null) {
-            throw new InvalidOperationException("the field's value is not a decimal 64-bit integer");
+            throw new InvalidOperationException(
+                    "the value of field " + NameFormat.quote(name.bytes()) + " is not a decimal 64-bit integer");
         }
         if (delta > 0 ? current > Long.MAX_VALUE - delta : current < Long.MIN_VALUE - delta) {
-            throw new InvalidOperationException("adding " + delta + " to the field would overflow");
+            throw new InvalidOperationException(
+                    "adding " + delta + " to field " + NameFormat.quote(name.bytes()) + " would overflow");
         }
         long sum = current + delta;
         hash.put(

@@ -1,7 +1,6 @@
 package io.murmur.datatypes.operation;
 
 import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
@@ -14,6 +13,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ExpiringValue;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
@@ -48,8 +48,9 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
                             (stream, given) -> new QueueOperations(stream, given, arrivalMillis, nowMillis).apply());
             };
         } catch (WrongTypeException e) {
-            return rejected(
-                    "the key holds another type than this view needs; use the matching view, or delete the key");
+            return rejected(arguments
+                    .dataType()
+                    .mismatch(Objects.requireNonNull(current).value()));
         } catch (InvalidOperationException e) {
             return rejected(String.valueOf(e.getMessage()));
         }

@@ -29,14 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class StoredRoot {
 
     private static final int ID_OFFSET = Long.BYTES;
-    private static final int FIXED_BYTES = ID_OFFSET + CollectionId.BYTES;
+    private static final int FIXED_BYTES = TypedValue.ROOT_FIXED_BYTES;
 
     private final byte[] value;
     private final Kind kind;
     private final CollectionId id;
     private final long nextPageNumber;
     private final byte[] header;
-    private final int headerOffset;
     private final int treesOffset;
     private final int inlineOffset;
     private final int fallbackOffset;
@@ -48,7 +47,6 @@ public final class StoredRoot {
         WireReader in = new WireReader(value, FIXED_BYTES, value.length);
         nextPageNumber = in.readVarint();
         header = in.readBytes(value.length);
-        headerOffset = in.position() - header.length;
         int treesLength = in.readCount(value.length);
         if (treesLength >= in.remaining()) {
             throw new MalformedException("truncated input");
@@ -109,16 +107,6 @@ public final class StoredRoot {
     /** Returns the {@linkplain Root#header() type's header}. */
     public byte[] header() {
         return header;
-    }
-
-    /** Returns the root with another header, which must have the same length. */
-    public TypedValue withHeader(byte[] newHeader) {
-        if (newHeader.length != header.length) {
-            throw new IllegalArgumentException("the header must have " + header.length + " bytes");
-        }
-        return new TypedValue(
-                kind,
-                ByteBuffer.wrap(value.clone()).put(headerOffset, newHeader).array());
     }
 
     /** Returns a number that is above those of all existing pages, and not above that of any future page. */

@@ -3,6 +3,7 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Utf8;
+import io.murmur.model.DataType;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,10 @@ public final class ChangeEventJson {
             return unreadable(key, "this key holds a string of more than " + Limits.VALUE_CEILING_BYTES + " bytes");
         }
         if (stored.isCollection()) {
-            return unreadable(key, "this key holds a hash, a set, a list or a stream");
+            return putBytes(line("collection"), "key", key)
+                    .put("type", DataType.of(stored).redisName())
+                    .put("writtenAt", writtenAt.toString())
+                    .toString();
         }
         ObjectNode line = putBytes(putBytes(line("put"), "key", key), "value", stored.bytes())
                 .put("writtenAt", writtenAt.toString());

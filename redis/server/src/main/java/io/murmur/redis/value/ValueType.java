@@ -6,6 +6,7 @@ import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
+import io.murmur.model.DataType;
 import io.murmur.model.TypedValue;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +28,7 @@ public final class ValueType {
 
     /** Returns the type name of a stored value. */
     public static String name(TypedValue value) {
-        return switch (value.kind()) {
-            case STRING, PAGED_STRING -> "string";
-            case HASH, PAGED_HASH -> "hash";
-            case SET, EXPIRING_SET, PAGED_SET -> "set";
-            case SORTED_SET, PAGED_SORTED_SET -> "zset";
-            case LIST, PAGED_LIST -> "list";
-            case STREAM -> "stream";
-            case CACHED_MISS, LOAD_LEASE, PENDING_DELETION, TAG_ENVELOPE, LOCK, DECISION, EXPIRED_STUB, EVICTED ->
-                throw new IllegalStateException("unexpected internal value");
-        };
+        return DataType.of(value).redisName();
     }
 
     /** Returns the name that OBJECT ENCODING reports for a value, or null for a flat string. */

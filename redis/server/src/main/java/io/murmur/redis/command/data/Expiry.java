@@ -1,9 +1,9 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.datatypes.collection.ExpiringValue;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.ExpiringValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -8,6 +8,7 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.collection.RankRange;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;

@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.redis.resp.CommandException;
 import java.util.Arrays;

@@ -8,6 +8,7 @@ import static io.murmur.redis.command.data.HashCommands.writing;
 import static io.murmur.redis.command.data.ListCommands.bulk;
 
 import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.command.CommandGroup;

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.command.CommandGroup;

@@ -1,5 +1,6 @@
 package io.murmur.redis.command.data;
 
+import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.resp.CommandException;

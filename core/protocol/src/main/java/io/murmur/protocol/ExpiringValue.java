@@ -1,12 +1,11 @@
-package io.murmur.datatypes.collection;
+package io.murmur.protocol;
 
-import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * An encoded value and the expiry time of the cell that stores it.
@@ -25,41 +24,46 @@ public record ExpiringValue(TypedValue value, long expiresAtMillis) {
     private static final int TIMES_OFFSET = FLAG_OFFSET + 1;
     private static final int TIMES_BYTES = 2 * Long.BYTES;
     private static final byte[] NO_TIMES = {};
+    private static final int NO_OFFSET = -1;
 
     /** Combines an encoded value of any type with the expiry time of its key. */
     public static ExpiringValue of(TypedValue value, long keyExpiresAtMillis) {
-        byte[] times = timesOf(value);
-        if (times.length == 0) {
+        int offset = timesOffset(value);
+        if (offset == NO_OFFSET) {
             return new ExpiringValue(value, keyExpiresAtMillis);
         }
-        long lastElement = ByteBuffer.wrap(times).getLong();
-        byte[] next = times(lastElement, keyExpiresAtMillis);
-        return new ExpiringValue(
-                value.isPaged()
-                        ? StoredRoot.of(value).withHeader(next)
-                        : value.withBytes(ByteBuffer.wrap(value.bytes().clone())
-                                .put(TIMES_OFFSET, next)
-                                .array()),
-                Math.min(keyExpiresAtMillis, lastElement));
+        ByteBuffer bytes = ByteBuffer.wrap(value.bytes().clone()).putLong(offset + Long.BYTES, keyExpiresAtMillis);
+        return new ExpiringValue(value.withBytes(bytes.array()), Math.min(keyExpiresAtMillis, bytes.getLong(offset)));
     }
 
     /** Returns the expiry time of the key itself, regardless of its fields or members. */
     public static long keyExpiresAtMillis(Cell.Live cell) {
-        byte[] times = timesOf(cell.value());
-        return times.length == 0
+        int offset = timesOffset(cell.value());
+        return offset == NO_OFFSET
                 ? cell.expiresAtMillis()
-                : ByteBuffer.wrap(times).getLong(Long.BYTES);
+                : ByteBuffer.wrap(cell.bytes()).getLong(offset + Long.BYTES);
     }
 
-    /** Returns the two encoded times if all elements of the value expire, or else an empty array. */
-    private static byte[] timesOf(TypedValue value) {
-        TypedValue.Kind kind = value.kind();
-        if (kind == TypedValue.Kind.PAGED_HASH || kind == TypedValue.Kind.PAGED_SET) {
-            return StoredRoot.of(value).header();
+    /** Returns the position of the two times if all elements of the value expire, or else {@link #NO_OFFSET}. */
+    private static int timesOffset(TypedValue value) {
+        return switch (value.kind()) {
+            case HASH, EXPIRING_SET -> value.bytes()[FLAG_OFFSET] != 0 ? TIMES_OFFSET : NO_OFFSET;
+            case PAGED_HASH, PAGED_SET -> rootTimesOffset(value.bytes());
+            default -> NO_OFFSET;
+        };
+    }
+
+    private static int rootTimesOffset(byte[] root) {
+        try {
+            WireReader in = new WireReader(root);
+            in.skip(TypedValue.ROOT_FIXED_BYTES);
+            // The next page number precedes the header.
+            in.readVarint();
+            return in.readCount(in.remaining()) == TIMES_BYTES ? in.position() : NO_OFFSET;
+        } catch (MalformedException e) {
+            // The operations that read the elements report the damage.
+            return NO_OFFSET;
         }
-        return (kind == TypedValue.Kind.HASH || kind == TypedValue.Kind.EXPIRING_SET) && value.bytes()[FLAG_OFFSET] != 0
-                ? Arrays.copyOfRange(value.bytes(), TIMES_OFFSET, TIMES_OFFSET + TIMES_BYTES)
-                : NO_TIMES;
     }
 
     private static byte[] times(long lastElementExpiresAtMillis, long keyExpiresAtMillis) {
@@ -79,7 +83,7 @@ public record ExpiringValue(TypedValue value, long expiresAtMillis) {
     }
 
     /** Returns the header for the root of a paged hash or set. {@link #of} fills in the key's expiry time. */
-    static byte[] rootHeader(long lastElementExpiresAtMillis) {
+    public static byte[] rootHeader(long lastElementExpiresAtMillis) {
         return lastElementExpiresAtMillis == Cell.NEVER ? NO_TIMES : times(lastElementExpiresAtMillis, Cell.NEVER);
     }
 
@@ -87,7 +91,7 @@ public record ExpiringValue(TypedValue value, long expiresAtMillis) {
      * Writes the expiry header of a flat hash or set. If all elements expire, the header has the last element's expiry
      * time and a placeholder for the key's, which {@link #of} fills in.
      */
-    static void writeHeader(WireWriter out, long lastElementExpiresAtMillis) {
+    public static void writeHeader(WireWriter out, long lastElementExpiresAtMillis) {
         out.writeByte(lastElementExpiresAtMillis == Cell.NEVER ? 0 : 1);
         if (lastElementExpiresAtMillis != Cell.NEVER) {
             out.writeLong(lastElementExpiresAtMillis);
@@ -95,7 +99,7 @@ public record ExpiringValue(TypedValue value, long expiresAtMillis) {
         }
     }
 
-    static void skipHeader(WireReader in) {
+    public static void skipHeader(WireReader in) {
         if (in.readBoolean()) {
             in.readLong();
             in.readLong();

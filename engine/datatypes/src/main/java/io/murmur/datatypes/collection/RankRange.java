@@ -1,32 +1,32 @@
-package io.murmur.redis.command.data;
+package io.murmur.datatypes.collection;
 
 /** The positions in a list or sorted set from {@code from}, inclusive, to {@code to}, exclusive. */
-record RankRange(int from, int to) {
+public record RankRange(int from, int to) {
 
-    static final RankRange EMPTY = new RankRange(0, 0);
+    public static final RankRange EMPTY = new RankRange(0, 0);
 
     /** Returns a range, which is empty unless {@code from < to}. */
-    static RankRange of(long from, long to) {
+    public static RankRange of(long from, long to) {
         return from < to ? new RankRange((int) from, (int) to) : EMPTY;
     }
 
     /** Resolves the inclusive indexes of a command. Negative indexes count from the end. */
-    static RankRange between(long first, long last, int size) {
+    public static RankRange between(long first, long last, int size) {
         return of(
                 Math.max(0, first < 0 ? first + size : first), Math.min(size - 1L, last < 0 ? last + size : last) + 1);
     }
 
-    int length() {
+    public int length() {
         return to - from;
     }
 
     /** Returns the same elements as positions counted from the other end of a collection. */
-    RankRange mirrored(int size) {
+    public RankRange mirrored(int size) {
         return new RankRange(size - to, size - from);
     }
 
     /** Applies a LIMIT clause. A negative count means no limit. */
-    RankRange limit(long offset, long count) {
+    public RankRange limit(long offset, long count) {
         if (offset < 0 || offset >= length()) {
             return EMPTY;
         }

@@ -1,0 +1,52 @@
+package io.murmur.client.internal.result;
+
+import io.murmur.client.InvalidRequestException;
+import io.murmur.client.MurmurException.Effect;
+import io.murmur.model.Key;
+import io.murmur.model.NameFormat;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the errors about stored data, which name its location but never quote a whole value. */
+public final class DataErrors {
+    /** A codec's message may quote its input. */
+    private static final int MAX_REASON_CHARS = 400;
+
+    private DataErrors() {}
+
+    /**
+     * Reports that a codec has failed.
+     *
+     * @param subject the data within the key, such as "the value"
+     */
+    public static InvalidRequestException undecodable(Key key, String subject, RuntimeException cause) {
+        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        String message = "bad request: cannot decode " + subject + " at " + NameFormat.of(key) + ": "
+                + (reason.length() > MAX_REASON_CHARS ? reason.substring(0, MAX_REASON_CHARS) + "..." : reason);
+        return withCause(new InvalidRequestException(message, Effect.NONE), cause);
+    }
+
+    /** Adds the key to a node's rejection of a request. */
+    public static InvalidRequestException at(Key key, InvalidRequestException rejection) {
+        return new InvalidRequestException(
+                rejection.getMessage() + " (" + NameFormat.of(key) + ")",
+                rejection.effect(),
+                rejection.trace().orElse(null));
+    }
+
+    /** Decodes the result of a change that has been applied, which a failure must not deny. */
+    public static <T> T afterChange(Supplier<T> decoder) {
+        try {
+            return decoder.get();
+        } catch (InvalidRequestException e) {
+            throw withCause(
+                    new InvalidRequestException(e.getMessage() + "; the change itself was applied", Effect.UNKNOWN),
+                    e.getCause());
+        }
+    }
+
+    private static InvalidRequestException withCause(InvalidRequestException error, @Nullable Throwable cause) {
+        error.initCause(cause);
+        return error;
+    }
+}
