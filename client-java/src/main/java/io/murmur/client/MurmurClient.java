@@ -7,8 +7,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for a Murmur cluster. It uses one multiplexed connection per node and one event loop thread. Thread-safe:
@@ -48,6 +52,62 @@ public interface MurmurClient extends AutoCloseable {
 
     /** Returns the default level of atomic operations; see {@link Builder#serialConsistency}. */
     ConsistencyLevel serialConsistency();
+
+    /**
+     * Runs a function as one transaction, with the default options.
+     *
+     * @throws MurmurException if the transaction fails
+     * @see #transactionResult(RequestOptions, Function)
+     */
+    default void transaction(Consumer<TransactionContext> function) {
+        transaction(RequestOptions.defaults(), function);
+    }
+
+    /**
+     * Runs a function as one transaction.
+     *
+     * @throws MurmurException if the transaction fails
+     * @see #transactionResult(RequestOptions, Function)
+     */
+    default void transaction(RequestOptions options, Consumer<TransactionContext> function) {
+        Objects.requireNonNull(function, "function");
+        transactionResult(options, context -> {
+            function.accept(context);
+            return true;
+        });
+    }
+
+    /**
+     * Runs a function as one transaction, and returns its result. Uses the default options.
+     *
+     * @throws MurmurException if the transaction fails
+     * @see #transactionResult(RequestOptions, Function)
+     */
+    default <T extends @Nullable Object> T transactionResult(Function<TransactionContext, T> function) {
+        return transactionResult(RequestOptions.defaults(), function);
+    }
+
+    /**
+     * Runs a function as one transaction, and returns its result. The operations on its {@link TransactionContext} are
+     * strictly serializable: they take effect together, at one instant before this method returns. They are applied
+     * exactly once, even if a node fails during the commit. Needs cluster version 5.
+     *
+     * <p>The function runs on the calling thread, and holds no locks. It runs again if another writer has changed
+     * something that it has read, so it should have no side effects. A run that is discarded may have seen values of
+     * different moments. If the function throws an exception, nothing changes. The exception is rethrown if the run has
+     * seen a consistent state; otherwise the function runs again.
+     *
+     * <p>The timeout applies to each request. If conflicts use it up, the transaction fails with a
+     * {@link RequestTimeoutException}. Transactions of this client that conflict take turns, and waiting for a turn does
+     * not count while the earlier ones succeed. The {@linkplain MurmurException#effect effect} of a failure is unknown
+     * only if the commit was sent, and no node could report its outcome within the timeout.
+     *
+     * @param options may set a serial level and a timeout
+     * @throws IllegalArgumentException if any other option is set
+     * @throws IllegalStateException inside another transaction of this client, or on the client's event loop
+     * @throws MurmurException if the transaction fails
+     */
+    <T extends @Nullable Object> T transactionResult(RequestOptions options, Function<TransactionContext, T> function);
 
     /** Returns a lock like {@link #lock(String, LockOptions)}, with a lease of 30 s that is renewed automatically. */
     default FencedLock lock(String name) {

@@ -329,6 +329,10 @@ public final class FakeNode implements AutoCloseable {
                         one(poll, new ClientReply.Failed(new Failure.BadRequest("this node sends no invalidations")));
                     case ClientRequest.GetChanges changes ->
                         one(changes, new ClientReply.Failed(new Failure.BadRequest("nothing is followed here")));
+                    case ClientRequest.Commit ignored ->
+                        one(request, new ClientReply.Failed(new Failure.BadRequest("no transactions")));
+                    case ClientRequest.Preview ignored ->
+                        one(request, new ClientReply.Failed(new Failure.BadRequest("no transactions")));
                     case ClientRequest.View view -> one(view, ClientReply.Elements.of(0));
                     case ClientRequest.GetRing get -> ringReply(get);
                 });
@@ -363,6 +367,8 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.GetKeys ignored -> null;
             case ClientRequest.GetChanges ignored -> null;
             case ClientRequest.GetInvalidations ignored -> null;
+            case ClientRequest.Commit ignored -> null;
+            case ClientRequest.Preview ignored -> null;
             case ClientRequest.View ignored -> null;
             case ClientRequest.GetRing ignored -> null;
         };

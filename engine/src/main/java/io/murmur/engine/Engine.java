@@ -644,6 +644,14 @@ public final class Engine implements Receiver {
         } else if (request instanceof ClientRequest.View view) {
             EngineShard shard = router.shardOf(view.key());
             shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.Commit commit) {
+            EngineShard shard = router.nearestShard(
+                    commit.steps().getFirst().request().key().slot());
+            shard.loop().run(() -> shard.commits().coordinate(commit, sinceNanos, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.Preview preview) {
+            EngineShard shard = router.shardOf(preview.key());
+            shard.loop()
+                    .run(() -> shard.previews().coordinate(preview, sinceNanos, replyTo(request, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Clear clear) {
             control.run(() -> changes.clearStarted(clear.cache()));
             router.call(clear, sinceNanos, requester, callerLoop, result -> {

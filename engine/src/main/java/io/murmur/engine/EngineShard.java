@@ -18,6 +18,8 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerCalls;
+import io.murmur.datatypes.operation.CommitCoordinator;
+import io.murmur.datatypes.operation.PreviewCoordinator;
 import io.murmur.datatypes.operation.ViewCoordinator;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.page.PageSweeper;
@@ -72,6 +74,8 @@ public final class EngineShard {
     private final CacheShard cache;
     private final PageSweeper sweeper;
     private final ViewCoordinator views;
+    private final CommitCoordinator commits;
+    private final PreviewCoordinator previews;
     private final KeyWatcher watcher;
     private final SyncShard sync;
     private final ShardHints hints;
@@ -184,13 +188,14 @@ public final class EngineShard {
                         environment.clock(), timers, network, calls, shardEnvironment.liveness(), rings),
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
-        this.views = new ViewCoordinator(
-                loop,
-                clock,
-                quorumSettings,
-                pages,
-                waiters,
-                (get, sinceNanos, reply) -> coordinate(get, sinceNanos, Requester.UNKNOWN, reply));
+        ViewCoordinator.Reader reader =
+                (get, sinceNanos, reply) -> coordinate(get, sinceNanos, Requester.UNKNOWN, reply);
+        this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, reader);
+        this.commits = new CommitCoordinator(loop, clock, rings, quorumSettings, quorum.limits(), pages);
+        long previewBytes =
+                settings.pages().previewBytes() / environment.shards().size();
+        this.previews =
+                new PreviewCoordinator(loop, clock, quorumSettings, quorum.limits(), pages, reader, previewBytes);
         this.isSweepingEnabled = testHooks.isSweepingEnabled();
     }
 
@@ -286,6 +291,14 @@ public final class EngineShard {
 
     ViewCoordinator views() {
         return views;
+    }
+
+    CommitCoordinator commits() {
+        return commits;
+    }
+
+    PreviewCoordinator previews() {
+        return previews;
     }
 
     KeyWatcher watcher() {

@@ -162,6 +162,10 @@ public final class Latencies {
                 throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetInvalidations ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
+            case ClientRequest.Commit ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
+            case ClientRequest.Preview ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.View ignored -> throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetRing ignored -> Operation.GET_RING;
         };

@@ -64,17 +64,8 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
 
     @Override
     public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
-        EngineShard shard = request instanceof AtomicRequest.OneKey<R> one ? router.shardOf(one.key()) : nearestShard();
+        EngineShard shard =
+                request instanceof AtomicRequest.OneKey<R> one ? router.shardOf(one.key()) : router.nearestShard(0);
         shard.submit(request, callerLoop, callback);
-    }
-
-    /** Returns the shard of the caller's event loop, if it has one. */
-    private EngineShard nearestShard() {
-        for (EngineShard shard : shards) {
-            if (shard.loop().isCurrent()) {
-                return shard;
-            }
-        }
-        return shards.getFirst();
     }
 }

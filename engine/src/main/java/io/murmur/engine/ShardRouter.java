@@ -98,6 +98,10 @@ final class ShardRouter {
                 throw new IllegalStateException("request cannot be routed to a shard: " + changes);
             case ClientRequest.GetInvalidations poll ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + poll);
+            case ClientRequest.Commit ignored ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + request);
+            case ClientRequest.Preview ignored ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + request);
             case ClientRequest.View view ->
                 throw new IllegalStateException("request needs a view coordinator: " + view);
             case ClientRequest.GetRing getRing ->
@@ -273,12 +277,19 @@ final class ShardRouter {
         }
     }
 
-    /** Returns the shard that coordinates a listing or a count: the caller's own if it has one. */
+    /** Returns the shard that coordinates a listing or a count. */
     EngineShard scanningShard(SlotSet slots) {
-        return shards.stream()
-                .filter(shard -> shard.loop().isCurrent())
-                .findAny()
-                .orElseGet(() -> shards.get(slots.first() % shards.size()));
+        return nearestShard(slots.first());
+    }
+
+    /** Returns the caller's own shard if it has one, and otherwise a shard that depends on the slot. */
+    EngineShard nearestShard(int slot) {
+        for (EngineShard shard : shards) {
+            if (shard.loop().isCurrent()) {
+                return shard;
+            }
+        }
+        return shards.get(slot % shards.size());
     }
 
     /** Lists one page of keys for a client. */

@@ -82,6 +82,8 @@ public final class Requests {
             case ClientReply.Keys keys -> keys.live().size() + " keys";
             case ClientReply.ChangedKeys changed -> changed.keys().size() + " changed keys";
             case ClientReply.Elements it -> it.elements().size() + " elements";
+            case ClientReply.Committed committed -> committed.toString();
+            case ClientReply.Conflict conflict -> conflict.toString();
             case ClientReply.Invalidations changed -> changed.versions().size() + " invalidations";
             case ClientReply.Failed failed -> failed.failure().name();
         };

@@ -85,6 +85,10 @@ final class Coordinator {
                 throw new IllegalStateException("not a shard-level request: " + changes);
             case ClientRequest.GetInvalidations poll ->
                 throw new IllegalStateException("not a shard-level request: " + poll);
+            case ClientRequest.Commit ignored ->
+                throw new IllegalStateException("not a shard-level request: " + request);
+            case ClientRequest.Preview ignored ->
+                throw new IllegalStateException("not a shard-level request: " + request);
             case ClientRequest.View view ->
                 throw new IllegalStateException("request needs a view coordinator: " + view);
             case ClientRequest.GetRing ignored -> {

@@ -26,6 +26,7 @@ import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.AccessListener;
 import io.murmur.quorum.call.AdmissionQueue;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
@@ -228,6 +229,11 @@ public final class QuorumShard {
         } else {
             start(request, callback);
         }
+    }
+
+    /** Returns the limits on keys and values. */
+    public CallLimits limits() {
+        return context.limits();
     }
 
     /** Returns the services that this shard's coordinators share, for tests. */

@@ -416,6 +416,8 @@ final class RingChangeSimulation {
             case ClientReply.Keys ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.ChangedKeys ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.Elements ignored -> throw new AssertionError("unexpected result type");
+            case ClientReply.Committed ignored -> throw new AssertionError("unexpected result type");
+            case ClientReply.Conflict ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.Invalidations ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.Failed failed -> failures.add(failed.failure());
         }

@@ -11,6 +11,8 @@ import io.murmur.client.LockOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RateLimiter;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.TransactionContext;
 import io.murmur.client.internal.cache.AdminOperations;
 import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
@@ -18,6 +20,7 @@ import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.lock.ClientPermits;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
+import io.murmur.client.internal.transaction.TransactionRunner;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.ring.Member;
@@ -29,7 +32,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link MurmurClient}. */
 public final class DefaultMurmurClient implements MurmurClient {
@@ -39,6 +44,7 @@ public final class DefaultMurmurClient implements MurmurClient {
     private final Router router;
     private final AdminOperations admin;
     private final ClientPermits clientPermits;
+    private final TransactionRunner transactions;
     private final Clock clock;
     private final Duration requestTimeout;
     private final Consistency serialLevel;
@@ -48,6 +54,7 @@ public final class DefaultMurmurClient implements MurmurClient {
         this.router = router;
         this.admin = new AdminOperations(router, clock, requestTimeout);
         this.clientPermits = new ClientPermits(router, clock, requestTimeout);
+        this.transactions = new TransactionRunner(router, clock, requestTimeout, serialLevel);
         this.clock = clock;
         this.requestTimeout = requestTimeout;
         this.serialLevel = serialLevel;
@@ -64,6 +71,12 @@ public final class DefaultMurmurClient implements MurmurClient {
         Objects.requireNonNull(valueCodec, "valueCodec");
         CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout, serialLevel);
         return new DefaultAsyncCache<>(requests, keyCodec.canonical(), valueCodec).synchronous();
+    }
+
+    @Override
+    public <T extends @Nullable Object> T transactionResult(
+            RequestOptions options, Function<TransactionContext, T> function) {
+        return transactions.run(options, Objects.requireNonNull(function, "function"));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface ClientReply extends Message.Reply {
 
     /** The result of a request, or of one key in a batch. */
-    sealed interface Result permits Value, Written, Changed, Elements, Keys, ChangedKeys, Invalidations, Failed {}
+    sealed interface Result
+            permits Value, Written, Changed, Elements, Keys, Committed, Conflict, ChangedKeys, Invalidations, Failed {}
 
     /**
      * A reply with a single result.
@@ -25,6 +27,11 @@ public sealed interface ClientReply extends Message.Reply {
      * @param trace the request's trace, or null if none was requested or no replica was contacted
      */
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
+
+        @Override
+        public int sinceVersion() {
+            return result instanceof Committed || result instanceof Conflict ? ClusterVersion.V5 : ClusterVersion.V4;
+        }
 
         /** Creates a reply without a trace. */
         public One(long id, long epoch, Result result) {
@@ -122,6 +129,21 @@ public sealed interface ClientReply extends Message.Reply {
             return new Elements(number, elements, newEffect);
         }
     }
+
+    /**
+     * The result of a {@link ClientRequest.Commit} whose steps all had their expected results.
+     *
+     * @param effects the effect of each step, for keyspace notifications; empty if this attempt has changed nothing
+     */
+    record Committed(List<Elements.KeyEffect> effects) implements Result {}
+
+    /**
+     * The result of a {@link ClientRequest.Commit} that has changed nothing, and never will. The client must run its
+     * transaction again.
+     *
+     * @param step the index of a step that had an unexpected result
+     */
+    record Conflict(int step) implements Result {}
 
     /**
      * One page of a key listing.

@@ -8,6 +8,7 @@ import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,16 @@ public sealed interface ClientRequest extends Message.Request {
         return null;
     }
 
+    /** A read or a write of one key. It can be sent alone, or as a {@link Step} of a transaction. */
+    sealed interface OneKey extends ClientRequest {
+        Key key();
+
+        /** Returns whether this request may change its key. */
+        default boolean isWrite() {
+            return this instanceof View view ? view.operation().type().isWrite() : !(this instanceof Get);
+        }
+    }
+
     /**
      * Reads one key.
      *
@@ -50,7 +61,7 @@ public sealed interface ClientRequest extends Message.Request {
             long deadlineNanos,
             Key key,
             @Nullable Consistency level,
-            boolean traced) implements ClientRequest {
+            boolean traced) implements OneKey {
 
         /** Creates an untraced read. */
         public Get(long id, long epoch, long deadlineNanos, Key key, @Nullable Consistency level) {
@@ -85,7 +96,7 @@ public sealed interface ClientRequest extends Message.Request {
             boolean traced,
             @Nullable IdempotencyKey origin,
             List<TagGeneration> tags)
-            implements ClientRequest {
+            implements OneKey {
 
         /** Creates a request without tags. */
         public Put(
@@ -130,7 +141,7 @@ public sealed interface ClientRequest extends Message.Request {
             boolean sloppy,
             boolean traced,
             @Nullable IdempotencyKey origin)
-            implements ClientRequest {
+            implements OneKey {
 
         /** Creates an untraced delete with a strict quorum. */
         public Delete(long id, long epoch, long deadlineNanos, Key key, @Nullable Consistency level) {
@@ -313,7 +324,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable IdempotencyKey origin,
             List<TagGeneration> tags,
             Consistency level)
-            implements ClientRequest {
+            implements OneKey {
 
         public AtomicUpdate {
             if (!level.isSerial()) {
@@ -360,7 +371,7 @@ public sealed interface ClientRequest extends Message.Request {
             long timeToLiveMillis,
             @Nullable Consistency level,
             @Nullable IdempotencyKey origin)
-            implements ClientRequest {
+            implements OneKey {
         @Override
         public List<Key> orderingKeys() {
             return List.of(key);
@@ -369,6 +380,99 @@ public sealed interface ClientRequest extends Message.Request {
         @Override
         public int sinceVersion() {
             return operation.type().sinceVersion();
+        }
+    }
+
+    /**
+     * Runs the steps of a client's transaction atomically, if each has the result that the client has seen (decision
+     * 0070). The result is a {@link ClientReply.Committed}, a {@link ClientReply.Conflict} or a failure.
+     *
+     * @param steps from 1 to {@link #MAX_STEPS} steps
+     * @param level SERIAL or LOCAL_SERIAL
+     * @param commitId identifies the commit in all its attempts; null to compare the results and change nothing
+     * @param origin the start time of the commit, and whether it is a retry; required with a {@code commitId}
+     */
+    record Commit(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            List<Step> steps,
+            Consistency level,
+            @Nullable CommitId commitId,
+            @Nullable IdempotencyKey origin)
+            implements ClientRequest {
+
+        /** Maximum number of steps. It allows a read and a write of each of 100,000 keys. */
+        public static final int MAX_STEPS = 1 << 18;
+
+        /** Maximum encoded size of all steps. */
+        public static final int MAX_BYTES = 15 << 20;
+
+        /** Returns the request of each step. */
+        public List<OneKey> requests() {
+            return steps.stream().map(Step::request).toList();
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return steps.stream().map(step -> step.request().key()).toList();
+        }
+
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V5;
+        }
+    }
+
+    /**
+     * One operation of a {@link Commit}.
+     *
+     * @param request the operation; its id, epoch, deadline, level and origin are ignored
+     * @param expected the {@linkplain io.murmur.protocol.wire.CommitCodec#fingerprint fingerprint} of the result that
+     *     the client has seen, or null for a blind write, which may have any result but a failure
+     */
+    record Step(OneKey request, byte @Nullable [] expected) {}
+
+    /**
+     * Identifies a {@link Commit}.
+     *
+     * @param session a random id that the client keeps secret, and uses for one commit at a time
+     * @param sequence higher than that of the session's earlier commits
+     */
+    record CommitId(UUID session, long sequence) {}
+
+    /**
+     * Applies the requests of an uncommitted transaction to a copy of one key, and returns the result of the last one.
+     * Changes nothing.
+     *
+     * @param requests the transaction's earlier writes of the key, followed by the request whose result is needed
+     * @param level the level at which the key is read
+     * @param copyId a random id under which the node may keep the copy for the next preview, or 0 to discard it
+     * @param omittedWrites the number of writes that {@code requests} omits, because the copy has them. The result is a
+     *     {@link ClientReply.Conflict} if the node has no such copy
+     */
+    record Preview(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            List<OneKey> requests,
+            @Nullable Consistency level,
+            long copyId,
+            int omittedWrites)
+            implements ClientRequest {
+
+        public Key key() {
+            return requests.get(0).key();
+        }
+
+        @Override
+        public List<Key> orderingKeys() {
+            return List.of(key());
+        }
+
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V5;
         }
     }
 

@@ -88,6 +88,8 @@ sealed interface Authorization {
                 single(update, denial(update.key(), requiredPermissions(update.operation()), user));
             case ClientRequest.View view ->
                 single(view, collectionDenial(view.key(), requiredPermissions(view.operation()), user));
+            case ClientRequest.Commit commit -> all(commit, commit.requests(), user);
+            case ClientRequest.Preview preview -> all(preview, preview.requests(), user);
             case ClientRequest.Transfer transfer -> single(transfer, collectionDenial(transfer.key(), ADMIN, user));
             case ClientRequest.GetAll all -> batch(all, all.keys(), READ, user, all::subset);
             case ClientRequest.DeleteAll all -> batch(all, all.keys(), WRITE, user, all::subset);
@@ -183,6 +185,21 @@ sealed interface Authorization {
         return denial == null
                 ? ALLOWED
                 : new Denied(new ClientReply.One(request.id(), 0, new ClientReply.Failed(denial)));
+    }
+
+    /** Allows a transaction's request only if each of its operations is allowed, and uses an application's key. */
+    private static Authorization all(
+            ClientRequest request, List<ClientRequest.OneKey> operations, @Nullable User user) {
+        for (ClientRequest.OneKey operation : operations) {
+            Failure denial = collectionDenial(operation.key(), List.of(), user);
+            if (denial != null) {
+                return single(request, denial);
+            }
+            if (of(operation, user) instanceof Denied(ClientReply.One reply)) {
+                return new Denied(new ClientReply.One(request.id(), 0, reply.result()));
+            }
+        }
+        return ALLOWED;
     }
 
     private static Authorization batch(

@@ -2,6 +2,7 @@ package io.murmur.node.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
@@ -68,6 +69,30 @@ class AuthorizationTest {
         assertThat(transfer("own")).isEqualTo(Authorization.ALLOWED);
         assertThat(transfer("writable"))
                 .isEqualTo(new Authorization.Denied(new ClientReply.One(1, 0, forbidden("admin", "writable"))));
+    }
+
+    @Test
+    void transactionNeedsThePermissionsOfAllItsOperations() {
+        ClientRequest.OneKey read = new ClientRequest.Get(0, 0, 0, Key.of("readable", "key"), null);
+        ClientRequest.OneKey write = new ClientRequest.Delete(0, 0, 0, Key.of("writable", "key"), null);
+        ClientRequest.OneKey denied = new ClientRequest.Delete(0, 0, 0, Key.of("readable", "key"), null);
+        Authorization denial = new Authorization.Denied(new ClientReply.One(1, 0, forbidden("write", "readable")));
+
+        assertThat(commit(read, write)).isEqualTo(Authorization.ALLOWED);
+        assertThat(commit(read, write, denied)).isEqualTo(denial);
+        assertThat(Authorization.of(new ClientRequest.Preview(1, 1, 0, List.of(denied, read), null, 0, 0), USER))
+                .isEqualTo(denial);
+        for (Key internal : List.of(Key.of("own", KeyKind.TAG, "key"), Key.of("murmur.functions+", "key"))) {
+            assertThat(commit(new ClientRequest.Delete(0, 0, 0, internal, null)))
+                    .isInstanceOf(Authorization.Denied.class);
+        }
+    }
+
+    private static Authorization commit(ClientRequest.OneKey... operations) {
+        List<ClientRequest.Step> steps = Stream.of(operations)
+                .map(operation -> new ClientRequest.Step(operation, null))
+                .toList();
+        return Authorization.of(new ClientRequest.Commit(1, 1, 0, steps, Consistency.SERIAL, null, null), USER);
     }
 
     private static Authorization transfer(String cache) {

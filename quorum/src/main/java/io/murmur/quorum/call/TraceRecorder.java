@@ -422,6 +422,8 @@ public final class TraceRecorder {
             case ClientReply.Keys ignored -> {}
             case ClientReply.ChangedKeys ignored -> {}
             case ClientReply.Elements ignored -> {}
+            case ClientReply.Committed ignored -> {}
+            case ClientReply.Conflict ignored -> {}
             case ClientReply.Invalidations ignored -> {}
             case Failed failed -> failure = truncated(failed.failure());
         }

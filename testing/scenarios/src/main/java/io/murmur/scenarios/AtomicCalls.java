@@ -172,6 +172,8 @@ final class AtomicCalls {
             case ClientReply.ChangedKeys unexpected ->
                 throw new IllegalStateException("unexpected reply: " + unexpected);
             case ClientReply.Elements ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientReply.Committed ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientReply.Conflict ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Invalidations unexpected ->
                 throw new IllegalStateException("unexpected reply: " + unexpected);
             case ClientReply.Failed failed -> failed(failed.failure());

@@ -111,6 +111,8 @@ final class TranscriptFormatter {
                 "GetInvalidations " + poll.cache() + " since " + poll.position();
             case ClientRequest.GetChanges changes -> "GetChanges " + changes.cache() + " since " + changes.number();
             case ClientRequest.View view -> view.operation().type() + " " + text(view.key());
+            case ClientRequest.Commit commit -> "Commit of " + commit.steps().size() + " steps, " + commit.commitId();
+            case ClientRequest.Preview preview -> "Preview " + text(preview.key());
             case ClientRequest.GetRing ignored -> "GetRing";
         };
     }
@@ -157,6 +159,8 @@ final class TranscriptFormatter {
                         + (changed.version() == null ? "" : " " + of(changed.version()));
             case ClientReply.Keys keys -> "Keys " + keys.live().size();
             case ClientReply.Elements it -> "Elements " + it.number() + " " + it.effect();
+            case ClientReply.Committed committed -> committed.toString();
+            case ClientReply.Conflict conflict -> conflict.toString();
             case ClientReply.Invalidations changed -> changed.toString();
             case ClientReply.ChangedKeys changed ->
                 "ChangedKeys " + changed.keys().size() + " until " + changed.number();

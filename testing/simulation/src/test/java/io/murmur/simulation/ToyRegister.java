@@ -198,6 +198,8 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.GetChanges ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetInvalidations ignored ->
                 throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.Commit ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.Preview ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.View ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetRing ignored -> throw new IllegalStateException("not used in this simulation");
         }

@@ -156,7 +156,7 @@ public final class CacheCodec<K, V> {
         return succeeded(one(reply).result(), null, call);
     }
 
-    static ClientReply.One one(@Nullable ClientReply reply) {
+    public static ClientReply.One one(@Nullable ClientReply reply) {
         if (reply instanceof ClientReply.One one) {
             return one;
         }

@@ -106,7 +106,7 @@ public final class CacheRequests {
     }
 
     /** Fetches the generations of a write's tags in parallel. All attempts of the write must use the same result. */
-    CompletableFuture<List<TagGeneration>> acquireTags(DefaultRequestOptions options) {
+    public CompletableFuture<List<TagGeneration>> acquireTags(DefaultRequestOptions options) {
         return acquireTags(options, options.wireTtl());
     }
 

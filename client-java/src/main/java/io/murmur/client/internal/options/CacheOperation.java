@@ -31,6 +31,8 @@ public enum CacheOperation {
     GET_ALL("getAll", Option.READ_CONSISTENCY),
     PUT_ALL("putAll", Option.CONSISTENCY, Option.TTL, Option.TAGS, Option.SLOPPY_QUORUM),
     VIEW("a collection view", Option.READ_CONSISTENCY, Option.TTL),
+    TRANSACTION("a transaction", Option.SERIAL),
+    PUT_IN_TRANSACTION("a put in a transaction", Option.TTL, Option.TAGS),
     KEYS("keys", Option.READ_CONSISTENCY);
 
     private enum Option {

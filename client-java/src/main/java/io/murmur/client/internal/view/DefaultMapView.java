@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Implements {@link MapView}. */
 public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldCodec, CheckedCodec<V> valueCodec)
-        implements MapView<F, V> {
+        implements MapView<F, V>, InternalView {
     @Override
     public long size() {
         return requests.number(Opcode.MAP_SIZE, List.of());
@@ -88,7 +88,12 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
 
     @Override
     public MapView<F, V> withOptions(RequestOptions options) {
-        return new DefaultMapView<>(requests.withOptions(options), fieldCodec, valueCodec);
+        return with(requests.withOptions(options));
+    }
+
+    @Override
+    public MapView<F, V> with(ViewRequests other) {
+        return new DefaultMapView<>(other, fieldCodec, valueCodec);
     }
 
     private ViewElement encode(F field, V value) {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Implements {@link QueueView}. */
 public record DefaultQueueView<E>(ViewRequests requests, CheckedCodec<E> codec, long visibilityMillis)
-        implements QueueView<E> {
+        implements QueueView<E>, InternalView {
     @Override
     public long size() {
         return requests.number(Opcode.QUEUE_SIZE, List.of());
@@ -80,7 +80,12 @@ public record DefaultQueueView<E>(ViewRequests requests, CheckedCodec<E> codec, 
 
     @Override
     public QueueView<E> withOptions(RequestOptions options) {
-        return new DefaultQueueView<>(requests.withOptions(options), codec, visibilityMillis);
+        return with(requests.withOptions(options));
+    }
+
+    @Override
+    public QueueView<E> with(ViewRequests other) {
+        return new DefaultQueueView<>(other, codec, visibilityMillis);
     }
 
     private List<QueueMessage<E>> receiveNow(int count) {

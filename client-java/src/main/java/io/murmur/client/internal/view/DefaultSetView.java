@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Implements {@link SetView}. */
-public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) implements SetView<E> {
+public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) implements SetView<E>, InternalView {
     @Override
     public long size() {
         return requests.number(Opcode.SET_SIZE, List.of());
@@ -46,6 +46,11 @@ public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) im
 
     @Override
     public SetView<E> withOptions(RequestOptions options) {
-        return new DefaultSetView<>(requests.withOptions(options), codec);
+        return with(requests.withOptions(options));
+    }
+
+    @Override
+    public SetView<E> with(ViewRequests other) {
+        return new DefaultSetView<>(other, codec);
     }
 }

@@ -16,7 +16,8 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
 /** Implements {@link SortedSetView}. */
-public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> codec) implements SortedSetView<E> {
+public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> codec)
+        implements SortedSetView<E>, InternalView {
     private record Scored<E>(E member, double score) implements ScoredMember<E> {}
 
     @Override
@@ -120,7 +121,12 @@ public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> cod
 
     @Override
     public SortedSetView<E> withOptions(RequestOptions options) {
-        return new DefaultSortedSetView<>(requests.withOptions(options), codec);
+        return with(requests.withOptions(options));
+    }
+
+    @Override
+    public SortedSetView<E> with(ViewRequests other) {
+        return new DefaultSortedSetView<>(other, codec);
     }
 
     private OptionalLong readRank(Opcode type, E member) {

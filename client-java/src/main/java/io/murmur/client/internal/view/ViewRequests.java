@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the operations of one view, and waits for their results. Thread-safe. */
 public final class ViewRequests {
@@ -29,7 +30,19 @@ public final class ViewRequests {
     private final DefaultRequestOptions readOptions;
     private final DefaultRequestOptions writeOptions;
 
+    /** Runs the operations as part of a transaction; null outside of one. */
+    private final @Nullable Function<ClientRequest.View, Elements> transaction;
+
     public ViewRequests(CacheRequests requests, Key key, RequestOptions options) {
+        this(requests, key, options, null);
+    }
+
+    private ViewRequests(
+            CacheRequests requests,
+            Key key,
+            RequestOptions options,
+            @Nullable Function<ClientRequest.View, Elements> transaction) {
+        this.transaction = transaction;
         this.requests = requests;
         this.key = key;
         this.readOptions = CacheOperation.VIEW.check(options);
@@ -46,7 +59,17 @@ public final class ViewRequests {
     }
 
     ViewRequests withOptions(RequestOptions options) {
-        return new ViewRequests(requests, key, options);
+        return new ViewRequests(requests, key, options, transaction);
+    }
+
+    /** Returns requests that pass their operations to a transaction instead of sending them. */
+    public ViewRequests redirectTo(Function<ClientRequest.View, Elements> executor) {
+        return new ViewRequests(requests, key, readOptions, executor);
+    }
+
+    /** Returns the requests of the view's cache. */
+    public CacheRequests cache() {
+        return requests;
     }
 
     private DefaultRequestOptions withLevel(Consistency level) {
@@ -78,6 +101,11 @@ public final class ViewRequests {
     }
 
     Elements execute(Opcode type, List<ViewElement> elements, long... parameters) {
+        if (transaction != null) {
+            ViewOperation operation = ViewOperation.of(type, checkSize(elements), parameters);
+            return transaction.apply(
+                    new ClientRequest.View(0, 0, 0, key, operation, readOptions.wireTtl(), null, null));
+        }
         requests.router().checkBlockingAllowed();
         return Futures.await(requests.submit(
                 type.name().toLowerCase(Locale.ROOT),

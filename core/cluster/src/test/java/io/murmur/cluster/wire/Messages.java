@@ -71,6 +71,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
@@ -371,12 +372,46 @@ final class Messages {
                                 levels(),
                                 origins())
                         .as(ClientRequest.View::new));
+        Arbitrary<ClientRequest.OneKey> operations = Arbitraries.oneOf(Stream.of(
+                        ClientRequest.Get.class,
+                        ClientRequest.Put.class,
+                        ClientRequest.Delete.class,
+                        ClientRequest.AtomicUpdate.class,
+                        ClientRequest.View.class)
+                .<Arbitrary<? extends ClientRequest.OneKey>>map(
+                        kind -> Objects.requireNonNull(kinds.get(kind)).map(kind::cast))
+                .toList());
+        kinds.put(
+                ClientRequest.Commit.class,
+                Combinators.combine(
+                                longs(),
+                                deadlines(),
+                                Combinators.combine(operations, bytes(32).injectNull(0.5))
+                                        .as(ClientRequest.Step::new)
+                                        .list()
+                                        .ofMinSize(1)
+                                        .ofMaxSize(3),
+                                Arbitraries.of(Consistency.SERIAL, Consistency.LOCAL_SERIAL),
+                                origins())
+                        .as((id, deadline, steps, level, origin) -> new ClientRequest.Commit(
+                                id,
+                                ~id,
+                                deadline,
+                                steps,
+                                level,
+                                origin == null ? null : new ClientRequest.CommitId(new UUID(id, -id), id + 1),
+                                origin)));
+        kinds.put(
+                ClientRequest.Preview.class,
+                Combinators.combine(longs(), deadlines(), operations, levels(), counts())
+                        .as((id, deadline, operation, level, omitted) -> new ClientRequest.Preview(
+                                id, ~id, deadline, List.of(operation, operation), level, -id, omitted)));
         kinds.put(
                 ClientReply.One.class,
                 Combinators.combine(
                                 longs(),
                                 longs(),
-                                Arbitraries.oneOf(results(), results(), viewResults()),
+                                Arbitraries.oneOf(results(), results(), viewResults(), commitResults()),
                                 traces().injectNull(0.5))
                         .as(ClientReply.One::new));
         kinds.put(
@@ -1159,6 +1194,15 @@ final class Messages {
                         longs().list().ofSize(3))
                 .as((type, elements, numbers) ->
                         new ViewOperation(type, elements, numbers.subList(0, type.parameterCount())));
+    }
+
+    private static Arbitrary<ClientReply.Result> commitResults() {
+        return Arbitraries.oneOf(
+                Arbitraries.of(ClientReply.Elements.KeyEffect.class)
+                        .list()
+                        .ofMaxSize(4)
+                        .map(ClientReply.Committed::new),
+                counts().map(ClientReply.Conflict::new));
     }
 
     private static Arbitrary<ClientReply.Result> viewResults() {

@@ -41,6 +41,8 @@ final class ClientCodec {
     private static final int VIEW = 8;
     private static final int TRANSFER = 7;
     private static final int BULK_PUT = 9;
+    private static final int COMMIT = 103;
+    private static final int PREVIEW = 104;
 
     /** Maximum number of caches in one reply, well above the number that a cluster can have. */
     private static final int MAX_LISTED = 1 << 16;
@@ -68,8 +70,15 @@ final class ClientCodec {
                 || type == ACQUIRE_TAG
                 || type == LOCAL_CHANGE
                 || type == VIEW
+                || type == COMMIT
+                || type == PREVIEW
                 || type == TRANSFER
                 || type == BULK_PUT;
+    }
+
+    /** Returns whether a type is that of a {@link ClientRequest.OneKey}. */
+    static boolean isOneKeyRequest(int type) {
+        return (type >= GET && type <= DELETE) || type == CHANGE || type == LOCAL_CHANGE || type == VIEW;
     }
 
     static boolean isReply(int type) {
@@ -188,6 +197,12 @@ final class ClientCodec {
             out.writeVarint(m.timeToLiveMillis());
             FieldCodec.writeLevel(out, m.level());
             header.writeOrigin(out, m.origin(), null);
+        } else if (request instanceof ClientRequest.Commit m) {
+            header.writeRequest(out, COMMIT, m);
+            CommitCodec.write(out, m, header);
+        } else if (request instanceof ClientRequest.Preview m) {
+            header.writeRequest(out, PREVIEW, m);
+            CommitCodec.write(out, m);
         } else if (request instanceof ClientRequest.Transfer m) {
             header.writeRequest(out, TRANSFER, m);
             CellCodec.writeKey(out, m.key());
@@ -371,6 +386,8 @@ final class ClientCodec {
                         in.readVarint(),
                         FieldCodec.readLevel(in),
                         header.readOrigin(in, null));
+            case COMMIT -> CommitCodec.readCommit(id, epoch, deadline, in, header);
+            case PREVIEW -> CommitCodec.readPreview(id, epoch, deadline, in);
             case TRANSFER ->
                 new ClientRequest.Transfer(
                         id,
@@ -426,6 +443,8 @@ final class ClientCodec {
     private static final int CHANGED_KEYS = 5;
     private static final int INVALIDATIONS = 8;
     private static final int ELEMENTS = 9;
+    private static final int COMMITTED = 10;
+    private static final int CONFLICT = 11;
 
     static void writeResult(WireWriter out, ClientReply.Result result) {
         if (result instanceof ClientReply.Value value) {
@@ -443,6 +462,13 @@ final class ClientCodec {
         } else if (result instanceof ClientReply.Elements elements) {
             out.writeByte(ELEMENTS);
             ViewCodec.write(out, elements);
+        } else if (result instanceof ClientReply.Committed committed) {
+            out.writeByte(COMMITTED);
+            out.writeCount(committed.effects().size(), ClientRequest.Commit.MAX_STEPS);
+            committed.effects().forEach(effect -> ViewCodec.write(out, effect));
+        } else if (result instanceof ClientReply.Conflict conflict) {
+            out.writeByte(CONFLICT);
+            out.writeCount(conflict.step(), ClientRequest.Commit.MAX_STEPS);
         } else if (result instanceof ClientReply.Keys keys) {
             out.writeByte(KEYS);
             out.writeCount(keys.live().size(), ClientRequest.MAX_LISTED_KEYS);
@@ -541,6 +567,10 @@ final class ClientCodec {
             case FAILED -> new ClientReply.Failed(FailureCodec.read(in));
             case CHANGED -> OperationCodec.readChanged(in);
             case ELEMENTS -> ViewCodec.readElements(in);
+            case COMMITTED ->
+                new ClientReply.Committed(
+                        FieldCodec.readList(in, ClientRequest.Commit.MAX_STEPS, ViewCodec::readEffect));
+            case CONFLICT -> new ClientReply.Conflict(in.readCount(ClientRequest.Commit.MAX_STEPS));
             case KEYS ->
                 new ClientReply.Keys(
                         FieldCodec.readList(in, ClientRequest.MAX_LISTED_KEYS, CellCodec::readKey),

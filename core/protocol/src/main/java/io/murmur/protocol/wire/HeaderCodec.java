@@ -20,6 +20,9 @@ public final class HeaderCodec {
     private static final int ORIGIN_RETRY = 2;
     private static final int ORIGIN_SAME_VERSION = 4;
 
+    /** The codec for requests within other requests, whose times are ignored. Its clock is always 0. */
+    static final HeaderCodec NESTED = new HeaderCodec(() -> 0L);
+
     private final LongSupplier nanos;
 
     HeaderCodec(Clock clock) {

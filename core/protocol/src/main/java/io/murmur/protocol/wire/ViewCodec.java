@@ -39,7 +39,15 @@ public final class ViewCodec {
     static void write(WireWriter out, Elements result) {
         out.writeVarint(result.number());
         write(out, result.elements(), MAX_RESULT_ELEMENTS);
-        out.writeVarint(EFFECTS.indexOf(result.effect()));
+        write(out, result.effect());
+    }
+
+    static void write(WireWriter out, KeyEffect effect) {
+        out.writeVarint(EFFECTS.indexOf(effect));
+    }
+
+    static KeyEffect readEffect(WireReader in) {
+        return EFFECTS.get(in.readCount(EFFECTS.size() - 1));
     }
 
     private static void write(WireWriter out, List<ViewElement> elements, int max) {
@@ -64,9 +72,7 @@ public final class ViewCodec {
 
     static Elements readElements(WireReader in) {
         return new Elements(
-                in.readVarint(),
-                FieldCodec.readList(in, MAX_RESULT_ELEMENTS, ViewCodec::readElement),
-                EFFECTS.get(in.readCount(EFFECTS.size() - 1)));
+                in.readVarint(), FieldCodec.readList(in, MAX_RESULT_ELEMENTS, ViewCodec::readElement), readEffect(in));
     }
 
     private static ViewElement readElement(WireReader in) {

@@ -174,7 +174,7 @@ public final class PagedStringReplies {
     }
 
     /** Returns the flat form of a paged string that fits into a reply, and any other value unmodified. */
-    private static TypedValue flatten(TypedValue value, PageContext pages) {
+    static TypedValue flatten(TypedValue value, PageContext pages) {
         if (!isReadable(value)) {
             return value;
         }

@@ -7,7 +7,6 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.waiting.KeyWaiters;
-import io.murmur.model.CacheSettings;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
@@ -15,10 +14,8 @@ import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
-import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.List;
@@ -80,15 +77,7 @@ public final class ViewCoordinator {
                 && (request.level() == null || !request.level().isSerial())) {
             return new Failure.BadRequest("changing a collection needs level SERIAL or LOCAL_SERIAL");
         }
-        int maxBytes = settings.limits().maxFlatBytes();
-        for (ViewElement element : request.operation().elements()) {
-            int bytes = element.name().length + element.valueBytes();
-            if (bytes > maxBytes) {
-                return new Failure.BadRequest("element too large: " + bytes + " bytes; at most " + maxBytes
-                        + " are allowed (limits.max-value-bytes)");
-            }
-        }
-        return CallLimits.rejection(request.timeToLiveMillis());
+        return ViewFunction.rejection(request, settings);
     }
 
     private void update(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
@@ -129,17 +118,10 @@ public final class ViewCoordinator {
     }
 
     private ViewFunction function(ClientRequest.View request, AtomicExecutor pages) {
-        CacheSettings cache = settings.caches().get(request.key().cache());
-        boolean isQueue = request.operation().type().structure() == ViewOperation.Structure.QUEUE;
-        Duration defaultTtl = cache == null || isQueue ? null : cache.timeToLive();
-        return new ViewFunction(
-                new Arguments(request.operation()),
-                pages.pages(request.key()),
-                clock.wallMillis(),
-                nowMillis -> CallLimits.expiry(request.timeToLiveMillis(), defaultTtl, nowMillis));
+        return ViewFunction.of(request, settings, pages.pages(request.key()), clock.wallMillis());
     }
 
-    private static Result resultOf(CasOutcome<Result> outcome) {
+    static Result resultOf(CasOutcome<Result> outcome) {
         return switch (outcome) {
             case CasOutcome.Done<Result> done -> done.result();
             case CasOutcome.Failed<Result> failed -> new ClientReply.Failed(failed.failure());

@@ -8,16 +8,21 @@ import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.tree.PageContext;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ExpiringValue;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.wire.ViewCodec;
+import io.murmur.quorum.call.CallLimits;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.LongUnaryOperator;
@@ -32,6 +37,32 @@ import org.jspecify.annotations.Nullable;
  */
 record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, LongUnaryOperator initialExpiry)
         implements UpdateFunction<Result> {
+
+    /** Returns why the arguments of a request are invalid for any stored value, or null if they may be valid. */
+    static @Nullable Failure rejection(ClientRequest.View request, QuorumSettings settings) {
+        int maxBytes = settings.limits().maxFlatBytes();
+        for (ViewElement element : request.operation().elements()) {
+            int bytes = element.name().length + element.valueBytes();
+            if (bytes > maxBytes) {
+                return new Failure.BadRequest("element too large: " + bytes + " bytes; at most " + maxBytes
+                        + " are allowed (limits.max-value-bytes)");
+            }
+        }
+        return CallLimits.rejection(request.timeToLiveMillis());
+    }
+
+    /** Returns the function of a request. */
+    static ViewFunction of(ClientRequest.View request, QuorumSettings settings, PageContext pages, long arrivalMillis) {
+        CacheSettings cache = settings.caches().get(request.key().cache());
+        boolean isQueue = request.operation().type().structure() == ViewOperation.Structure.QUEUE;
+        Duration defaultTtl = cache == null || isQueue ? null : cache.timeToLive();
+        return new ViewFunction(
+                new Arguments(request.operation()),
+                pages,
+                arrivalMillis,
+                nowMillis -> CallLimits.expiry(request.timeToLiveMillis(), defaultTtl, nowMillis));
+    }
+
     @Override
     public Update<Result> apply(Cell.@Nullable Live stored, long nowMillis) {
         Cell.Live current = stored == null || stored.value().isPlaceholder() ? null : stored;

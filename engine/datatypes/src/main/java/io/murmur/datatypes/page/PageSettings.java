@@ -32,6 +32,11 @@ public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes,
         return Math.max(MIN_BUDGET_BYTES, cacheBytes);
     }
 
+    /** Returns the memory for the uncommitted changes that a node keeps between the requests of Java transactions. */
+    public long previewBytes() {
+        return budgetBytes() / 2;
+    }
+
     /** Returns how many large fetches may be in flight. Their replies need at most about {@link #budgetBytes}. */
     int maxLargeFetches() {
         return (int) (budgetBytes() / Limits.VALUE_CEILING_BYTES);

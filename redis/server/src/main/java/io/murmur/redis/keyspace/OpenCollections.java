@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.page.DetachedPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;

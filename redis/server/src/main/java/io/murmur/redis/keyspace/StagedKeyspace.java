@@ -1,6 +1,7 @@
 package io.murmur.redis.keyspace;
 
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.page.DetachedPages;
 import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
@@ -361,7 +362,7 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     DetachedPages.Context pages(Key key) {
-        return detached.new Context(key);
+        return detached.pages(key);
     }
 
     @Override

@@ -35,12 +35,34 @@ public final class NonRedisWrites {
             case ClientRequest.View view
             when singleResult(reply) instanceof ClientReply.Elements result && result.effect() != KeyEffect.NONE ->
                 collectionChanged(view, result.effect(), listener);
+            case ClientRequest.Commit commit
+            when singleResult(reply) instanceof ClientReply.Committed committed -> {
+                for (int i = 0; i < committed.effects().size(); i++) {
+                    stepApplied(
+                            commit.steps().get(i).request(), committed.effects().get(i), listener);
+                }
+            }
             case ClientRequest.PutAll all ->
                 batch(all.keys(), reply, "set", KeyChange.overwritten(all.timeToLiveMillis()), listener);
             case ClientRequest.BulkPut all
             when reply instanceof ClientReply.Many many -> bulkPut(all.entries(), many.results(), listener);
             case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
             default -> {}
+        }
+    }
+
+    private static void stepApplied(ClientRequest.OneKey step, KeyEffect effect, Listener listener) {
+        if (effect == KeyEffect.NONE) {
+            return;
+        }
+        boolean existed = effect != KeyEffect.CREATED;
+        switch (step) {
+            case ClientRequest.Get ignored -> {}
+            case ClientRequest.Put put ->
+                listener.written(put.key(), "set", KeyChange.stored(existed, put.timeToLiveMillis()));
+            case ClientRequest.Delete delete -> listener.written(delete.key(), "del", KeyChange.DELETED);
+            case ClientRequest.AtomicUpdate change -> changed(change.key(), change.operation(), existed, listener);
+            case ClientRequest.View view -> collectionChanged(view, effect, listener);
         }
     }
 

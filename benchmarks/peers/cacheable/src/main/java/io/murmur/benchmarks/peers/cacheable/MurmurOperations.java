@@ -34,4 +34,12 @@ final class MurmurOperations implements ClientOperations {
     public boolean receiveAndAcknowledge() throws InterruptedException {
         return queue.get().receive(Duration.ZERO).map(queue.get()::acknowledge).isPresent();
     }
+
+    @Override
+    public void transfer(String from, String to) {
+        client.transaction(tx -> {
+            tx.put(cache, from, tx.get(cache, from).orElse(0L) - 1);
+            tx.put(cache, to, tx.get(cache, to).orElse(0L) + 1);
+        });
+    }
 }

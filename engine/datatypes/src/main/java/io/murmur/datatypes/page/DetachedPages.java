@@ -1,7 +1,6 @@
-package io.murmur.redis.keyspace;
+package io.murmur.datatypes.page;
 
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the new pages of one transaction attempt outside their roots until the attempt ends. Otherwise each command would
  * copy the pages of all earlier commands on its key, which takes quadratic time. Not thread-safe.
  */
-final class DetachedPages {
+public final class DetachedPages {
 
     /** The size of a root's inline pages, in full pages, above which they are detached. */
     private static final long MIN_PAGES = 4;
@@ -30,12 +29,12 @@ final class DetachedPages {
     private final Map<PageName, Page> pages = new HashMap<>();
     private long bytes;
 
-    DetachedPages(PageSource stored) {
+    public DetachedPages(PageSource stored) {
         this.stored = stored;
     }
 
     /** Returns an encoded root, without its inline pages if they are worth detaching. */
-    TypedValue detach(TypedValue value, TreeShape shape) {
+    public TypedValue detach(TypedValue value, TreeShape shape) {
         StoredRoot root = StoredRoot.of(value);
         if (root.inlineBytes() <= MIN_PAGES * shape.pageBytes() || bytes + root.inlineBytes() > MAX_BYTES) {
             return value;
@@ -45,27 +44,37 @@ final class DetachedPages {
         return root.without(name -> true);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return pages.isEmpty();
     }
 
+    /** Returns the size of the detached pages, including those that have become unreachable. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Returns the context in which to decode a root that {@link #detach} has returned for a key. */
+    public Context pages(Key key) {
+        return new Context(key);
+    }
+
     /** Returns the encoded root with its reachable detached pages inline again. */
-    TypedValue attach(StoredRoot root, Key key) {
+    public TypedValue attach(StoredRoot root, Key key) {
         return root.copy(root.id(), new Context(key), name -> !pages.containsKey(name));
     }
 
     /** The stored and the detached pages of one key. */
-    final class Context implements PageContext {
+    public final class Context implements PageContext {
         private final Key key;
         private PageContext current;
 
-        Context(Key key) {
+        private Context(Key key) {
             this.key = key;
             this.current = stored.pages(key);
         }
 
         /** Starts another command, which gets its own limit on the elements that it decodes. */
-        void renew() {
+        public void renew() {
             current = stored.pages(key);
         }
 

@@ -1,0 +1,129 @@
+package io.murmur.client.internal.transaction;
+
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ViewElement;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the transactions of one client take turns on a key on which they conflict. Only one transaction per client then
+ * competes for the key, and the others wait in order of arrival. A conflict starts a queue, and transactions that read
+ * the key join it until it is empty. A transaction is in at most one queue, so they cannot deadlock.
+ *
+ * <p>The queues only prevent starvation and wasted work. Isolation does not depend on them. Thread-safe.
+ */
+final class ConflictQueues {
+
+    /**
+     * What transactions conflict on.
+     *
+     * @param element the name of a collection's element, or null for the whole key
+     */
+    record Subject(Key key, @Nullable ByteBuffer element) {
+        static Subject of(ClientRequest.OneKey operation) {
+            List<ViewElement> elements = operation instanceof ClientRequest.View view
+                    ? view.operation().elements()
+                    : List.of();
+            return new Subject(
+                    operation.key(),
+                    elements.isEmpty() ? null : ByteBuffer.wrap(elements.get(0).name()));
+        }
+    }
+
+    /**
+     * A position in a queue.
+     *
+     * @param successes counts the transactions of the queue that have ended with a result
+     */
+    private record Place(Subject subject, CompletableFuture<Boolean> left, AtomicLong successes) {}
+
+    private final Clock clock;
+    private final Map<Subject, Place> lastPlaces = new ConcurrentHashMap<>();
+
+    ConflictQueues(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Returns the ticket of a new transaction, which waits in a queue until that stalls for the given time. */
+    Ticket newTicket(long maxStallNanos) {
+        return new Ticket(maxStallNanos);
+    }
+
+    /** The position of one transaction. Not thread-safe. */
+    final class Ticket {
+        private final long maxStallNanos;
+        private @Nullable Place place;
+        private long waitedNanos;
+
+        private Ticket(long maxStallNanos) {
+            this.maxStallNanos = maxStallNanos;
+        }
+
+        /** Returns the key of this transaction's queue, or null if it is in none. */
+        @Nullable
+        Key key() {
+            return place == null ? null : place.subject().key();
+        }
+
+        /** Returns how long the transaction has waited while its queue advanced. */
+        long waitedNanos() {
+            return waitedNanos;
+        }
+
+        /** Calls {@link #join} if other transactions are queued for the subject. */
+        void joinIfQueued(Subject subject) {
+            if (place == null && lastPlaces.containsKey(subject)) {
+                join(subject);
+            }
+        }
+
+        /** Waits for the transaction's turn, unless it is in a queue already. Ignores interrupts. */
+        void join(Subject subject) {
+            if (place != null) {
+                return;
+            }
+            @Nullable Place[] previous = {null};
+            place = lastPlaces.compute(subject, (ignored, last) -> {
+                previous[0] = last;
+                return new Place(
+                        subject, new CompletableFuture<>(), last == null ? new AtomicLong() : last.successes());
+            });
+            if (previous[0] != null) {
+                awaitLeaving(previous[0]);
+            }
+        }
+
+        private void awaitLeaving(Place previous) {
+            while (true) {
+                long successes = previous.successes().get();
+                long startNanos = clock.monotonicNanos();
+                boolean hasLeft = previous.left()
+                        .copy()
+                        .completeOnTimeout(false, maxStallNanos, TimeUnit.NANOSECONDS)
+                        .join();
+                boolean hasAdvanced = previous.successes().get() != successes;
+                waitedNanos += hasAdvanced ? clock.monotonicNanos() - startNanos : 0;
+                if (hasLeft || !hasAdvanced) {
+                    return;
+                }
+            }
+        }
+
+        /** Passes the turn on. */
+        void leave(boolean hasSucceeded) {
+            if (place != null) {
+                place.successes().addAndGet(hasSucceeded ? 1 : 0);
+                lastPlaces.remove(place.subject(), place);
+                place.left().complete(true);
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.murmur.client.internal.transaction;
+
+import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.connection.Futures;
+import io.murmur.client.internal.connection.PendingCall;
+import io.murmur.client.internal.options.DefaultConsistencyLevel;
+import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ClientRequest.CommitId;
+import io.murmur.protocol.ClientRequest.OneKey;
+import io.murmur.protocol.ClientRequest.Step;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.wire.MessageCodec;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests of one transaction, and waits for their results. Not thread-safe. */
+final class TransactionRequests {
+
+    /** The number of operations above which a slow reply does not suggest a stalled node. */
+    private static final int MAX_QUICK_OPERATIONS = 64;
+
+    private final CacheRequests requests;
+    private final ConflictQueues.Ticket ticket;
+    private final DefaultRequestOptions options;
+    private final Consistency level;
+
+    /** Reads need no serial level, because the commit checks their results. */
+    private final Consistency readLevel;
+
+    /**
+     * Creates the requests.
+     *
+     * @param options with a serial level
+     */
+    TransactionRequests(CacheRequests requests, DefaultRequestOptions options, ConflictQueues.Ticket ticket) {
+        this.requests = requests;
+        this.ticket = ticket;
+        this.options = options;
+        this.level = Objects.requireNonNull(options.wireLevel());
+        this.readLevel = level.equals(Consistency.SERIAL) ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
+    }
+
+    /** Returns the options of a read. */
+    DefaultRequestOptions readOptions() {
+        return withLevelAndTimeout(RequestOptions.defaults());
+    }
+
+    /** Adds the transaction's read level and timeout to other options. */
+    DefaultRequestOptions withLevelAndTimeout(RequestOptions other) {
+        ConsistencyLevel consistency = new DefaultConsistencyLevel(readLevel);
+        return DefaultRequestOptions.of(other.consistency(consistency).timeout(requests.timeout(options)));
+    }
+
+    /** Waits for the transactions of this client that are queued for what an operation reads. */
+    void awaitTurn(OneKey operation) {
+        ticket.joinIfQueued(ConflictQueues.Subject.of(operation));
+    }
+
+    void awaitTurn(Key key) {
+        ticket.joinIfQueued(new ConflictQueues.Subject(key, null));
+    }
+
+    Result get(Key key) {
+        PendingCall.RequestFactory get =
+                (id, epoch, deadline, origin) -> new ClientRequest.Get(id, epoch, deadline, key, readLevel);
+        return Futures.await(requests.send(requests.call(key, get, false, false, options)));
+    }
+
+    /** Returns the result of a {@link ClientRequest.Preview}, which is a failure if a view's operation is invalid. */
+    Result preview(List<OneKey> operations, long copyId, int omittedWrites) {
+        OneKey last = operations.get(operations.size() - 1);
+        PendingCall call = requests.call(
+                last.key(),
+                (id, epoch, deadline, origin) ->
+                        new ClientRequest.Preview(id, epoch, deadline, operations, readLevel, copyId, omittedWrites),
+                false,
+                operations.size() > MAX_QUICK_OPERATIONS,
+                options);
+        // One node keeps the copy, and caches the pages that the commit needs.
+        call.shareCoordinator();
+        requests.router().submit(call);
+        Result result = CacheCodec.one(Futures.await(call.reply())).result();
+        boolean isInvalid = last instanceof ClientRequest.View
+                && result instanceof ClientReply.Failed failed
+                && failed.failure() instanceof Failure.BadRequest;
+        return isInvalid ? result : CacheCodec.succeeded(result, null, call);
+    }
+
+    /**
+     * Sends a {@link ClientRequest.Commit} until it has an outcome or times out. Returns the operation that has
+     * conflicted, or null if there was no conflict.
+     *
+     * @param bytes the size of the steps
+     */
+    @Nullable
+    OneKey commit(List<Step> steps, long bytes, @Nullable CommitId commitId) {
+        Key shared = ticket.key() != null ? ticket.key() : firstViewKey(steps);
+        PendingCall call = requests.call(
+                shared != null ? shared : steps.get(0).request().key(),
+                (id, epoch, deadline, origin) ->
+                        new ClientRequest.Commit(id, epoch, deadline, steps, level, commitId, origin),
+                commitId != null,
+                steps.size() > MAX_QUICK_OPERATIONS || bytes > MessageCodec.MAX_UNCHUNKED_BYTES,
+                options);
+        if (shared != null) {
+            // The commits for a busy key form batches at one node.
+            call.shareCoordinator();
+        }
+        if (commitId != null) {
+            call.retryUntilDeadline();
+        }
+        return Futures.await(requests.send(call)) instanceof ClientReply.Conflict conflict
+                ? steps.get(conflict.step()).request()
+                : null;
+    }
+
+    private static @Nullable Key firstViewKey(List<Step> steps) {
+        for (Step step : steps) {
+            if (step.request() instanceof ClientRequest.View view) {
+                return view.key();
+            }
+        }
+        return null;
+    }
+}

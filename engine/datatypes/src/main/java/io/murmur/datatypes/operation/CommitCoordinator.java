@@ -1,0 +1,106 @@
+package io.murmur.datatypes.operation;
+
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.RingSource;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.page.PageStore;
+import io.murmur.datatypes.page.Workers;
+import io.murmur.model.Clock;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest.Commit;
+import io.murmur.protocol.ClientRequest.CommitId;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.quorum.call.CallLimits;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * Commits the transactions of Java clients, on keys of any shards (decision 0070). Use it only on its shard's event
+ * loop.
+ */
+public final class CommitCoordinator {
+
+    /** How far the start of a commit may lie in the future. It limits the lifetime of a {@link CompletionRecord}. */
+    private static final long MAX_LEAD_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    private final Loop loop;
+    private final Clock clock;
+    private final RingSource rings;
+    private final QuorumSettings settings;
+    private final CallLimits limits;
+    private final PageStore store;
+
+    public CommitCoordinator(
+            Loop loop, Clock clock, RingSource rings, QuorumSettings settings, CallLimits limits, PageStore store) {
+        this.loop = loop;
+        this.clock = clock;
+        this.rings = rings;
+        this.settings = settings;
+        this.limits = limits;
+        this.store = store;
+    }
+
+    /**
+     * Runs a commit, and calls {@code reply} once.
+     *
+     * @param sinceNanos the arrival time of the request, on the monotonic clock
+     */
+    public void coordinate(Commit commit, long sinceNanos, Consumer<Result> reply) {
+        Ring ring = rings.current();
+        if (ring.version() < commit.sinceVersion()) {
+            String detail = ClusterVersion.notFinalized("a transaction", commit.sinceVersion());
+            reply.accept(new ClientReply.Failed(new Failure.BadRequest(detail)));
+            return;
+        }
+        CommitId id = commit.commitId();
+        IdempotencyKey origin = commit.origin();
+        CompletionRecord record = null;
+        if (id != null && origin != null) {
+            long excessMillis = origin.version().wallMillis() - clock.wallMillis() - MAX_LEAD_MILLIS;
+            if (excessMillis > 0) {
+                reply.accept(new ClientReply.Failed(new Failure.ClockDrift(excessMillis, Failure.Effect.NONE)));
+                return;
+            }
+            record = CompletionRecord.of(commit, id, origin, ring, settings.maxClockDrift());
+        }
+        AtomicExecutor executor = store.newOperation(loop);
+        executor.runFor(new WaitingClient(commit.deadlineNanos()));
+        CommitTask task = new CommitTask(
+                commit,
+                record,
+                new StagedKey.Environment(settings, limits, executor, clock.wallMillis()),
+                executor::unpin);
+        executor.transact(
+                task.keys(),
+                commit.level(),
+                sinceNanos,
+                commit.deadlineNanos(),
+                task,
+                outcome -> reply.accept(ViewCoordinator.resultOf(outcome)));
+    }
+
+    /** A client whose commit may start at any time before its deadline, because its record detects a retry. */
+    private final class WaitingClient implements AtomicExecutor.Caller {
+        private final long deadlineNanos;
+
+        WaitingClient(long deadlineNanos) {
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        @Override
+        public boolean isClientWaiting() {
+            return deadlineNanos - clock.monotonicNanos() > 0;
+        }
+
+        /** A {@link CommitTask} works in short runs, so it needs no thread. The timer lets the loop poll its sockets. */
+        @Override
+        public Workers workers() {
+            return run -> loop.execute(() -> loop.timers().after(Duration.ZERO, run));
+        }
+    }
+}
