@@ -1,5 +1,6 @@
 package io.murmur.client;
 
+import io.murmur.client.internal.codec.FunctionCodec;
 import io.murmur.client.internal.codec.ObjectCodec;
 import io.murmur.client.internal.codec.PrefixPreservingCodec;
 import io.murmur.client.internal.codec.RawCodec;
@@ -26,9 +27,10 @@ public interface Codec<T> {
     /**
      * Encodes a value that is a changed copy of a stored one, as in {@link Cache#compute}. The result keeps the stored
      * properties that this version of the application does not know, so that an old instance does not remove what a
-     * new one has added. The default keeps nothing, and calls {@link #encode}.
+     * new one has added. {@link #json}, {@link #javaSerialization} and {@link #of} implement this; the default keeps
+     * nothing, and calls {@link #encode}. A {@link LoadingCache} also calls it to replace a value that it cannot decode.
      *
-     * @param stored the bytes that the value replaces, which must not be modified; ignored if they cannot be decoded
+     * @param stored the bytes that the value replaces, which may be malformed and must not be modified
      */
     default byte[] encodeReplacement(T value, byte[] stored) {
         return encode(value);
@@ -144,8 +146,9 @@ public interface Codec<T> {
     }
 
     /**
-     * Returns a codec that uses Java serialization. Declare a {@code serialVersionUID}, so that other versions of a
-     * class can read the stored values. The JVM's deserialization filter (JEP 290) applies.
+     * Returns a codec that uses Java serialization. A class without a {@code serialVersionUID} can read only the values
+     * that have all its fields; declare one, so that it also reads older values. The JVM's deserialization filter
+     * (JEP 290) applies.
      *
      * @param classLoader the class loader for the values' classes
      */
@@ -153,20 +156,13 @@ public interface Codec<T> {
         return new ObjectCodec<>(classLoader);
     }
 
-    /** Returns a codec made of two thread-safe functions, which must not return null. */
+    /**
+     * Returns a codec made of two thread-safe functions, which must not return null. If they use JSON or Java
+     * serialization, {@link #encodeReplacement} keeps unknown properties.
+     */
     static <T> Codec<T> of(Function<T, byte[]> encode, Function<byte[], T> decode) {
         Objects.requireNonNull(encode, "encode");
         Objects.requireNonNull(decode, "decode");
-        return new Codec<>() {
-            @Override
-            public byte[] encode(T value) {
-                return encode.apply(value);
-            }
-
-            @Override
-            public T decode(byte[] bytes) {
-                return decode.apply(bytes);
-            }
-        };
+        return new FunctionCodec<>(encode, decode);
     }
 }

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The action to apply to one entry, and the result to return to the caller.
  *
- * @param value the value to store; used only by PUT and LOAD
+ * @param value the value to store; used only by PUT, MODIFY and LOAD
  */
 record EntryStep<V, R>(Action action, @Nullable V value, R result) {
 
@@ -15,6 +15,8 @@ record EntryStep<V, R>(Action action, @Nullable V value, R result) {
         /** Counts as an access, which may change the entry's expiry time. */
         READ,
         PUT,
+        /** Stores a value that was derived from the current one, and keeps its unknown properties. */
+        MODIFY,
         /** Stores a value from the loader, without calling the cache writer. */
         LOAD,
         REMOVE
@@ -30,6 +32,10 @@ record EntryStep<V, R>(Action action, @Nullable V value, R result) {
 
     static <V, R> EntryStep<V, R> put(V value, R result) {
         return new EntryStep<>(Action.PUT, value, result);
+    }
+
+    static <V, R> EntryStep<V, R> modify(V value, R result) {
+        return new EntryStep<>(Action.MODIFY, value, result);
     }
 
     static <V, R> EntryStep<V, R> load(V value, R result) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * unchanged, and otherwise retries. All changes to a key are therefore totally ordered across processes. The cache
  * writer is called afterwards, without that ordering. Thread-safe.
  */
-@SuppressWarnings("NullAway") // PUT and LOAD steps always have a value, and the other steps do not use it.
+@SuppressWarnings("NullAway") // Steps that store a value always have one, and the others do not use it.
 final class EntryUpdates<K, V> {
 
     private final StoredEntries<K, V> entries;
@@ -47,6 +47,9 @@ final class EntryUpdates<K, V> {
             if (tryApply(key, current, step, writesThrough)) {
                 return step.result();
             }
+            if (current == null) {
+                entries.removeIfUndecodable(key);
+            }
         }
     }
 
@@ -59,12 +62,14 @@ final class EntryUpdates<K, V> {
                 onAccess(key, current);
                 return true;
             }
-            case PUT, LOAD -> {
+            case PUT, MODIFY, LOAD -> {
                 boolean isNew = current == null;
                 Duration timeToLive = isNew ? expiry.forCreation() : expiry.forUpdate();
                 boolean isExpired = timeToLive != null && timeToLive.isZero();
                 boolean isNoOp = isNew && isExpired;
-                byte[] stored = isExpired ? null : entries.bytes(step.value());
+                byte[] stored = isExpired
+                        ? null
+                        : entries.bytes(step.value(), step.action() == EntryStep.Action.MODIFY ? current : null);
                 if (!swap(
                         key,
                         isNew ? null : current.bytes(),
@@ -72,7 +77,7 @@ final class EntryUpdates<K, V> {
                         timeToLive == null ? StoredEntries.remainingTtl(current) : timeToLive)) {
                     return false;
                 }
-                if (writesThrough && step.action() == EntryStep.Action.PUT) {
+                if (writesThrough && step.action() != EntryStep.Action.LOAD) {
                     writeOrUndo(key, current, stored, () -> integration.write(key, step.value()));
                 }
                 if (!isNoOp) {

@@ -256,7 +256,7 @@ final class JCache<K, V> implements Cache<K, V> {
             if (held == null) {
                 return EntryStep.keep(false);
             }
-            return Objects.deepEquals(held.value(), expected) ? EntryStep.put(value, true) : EntryStep.read(false);
+            return Objects.deepEquals(held.value(), expected) ? EntryStep.modify(value, true) : EntryStep.read(false);
         });
         counters.recordLookup(wasPresent[0]);
         counters.recordPutTime(start);

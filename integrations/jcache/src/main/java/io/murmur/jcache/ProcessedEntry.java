@@ -58,7 +58,8 @@ final class ProcessedEntry<K, V> implements MutableEntry<K, V> {
             throw new NullPointerException("value must not be null; use remove() to delete the entry");
         }
         value = newValue;
-        action = EntryStep.Action.PUT;
+        boolean wasRead = action == EntryStep.Action.READ || action == EntryStep.Action.MODIFY;
+        action = wasRead ? EntryStep.Action.MODIFY : EntryStep.Action.PUT;
     }
 
     @Override

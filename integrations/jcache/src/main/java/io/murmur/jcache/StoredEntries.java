@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ final class StoredEntries<K, V> {
     private final String name;
     private final Codec<K> keys;
     private final Codec<V> values;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** The entry states that were last reported to the listeners; null while the cache has no listeners. */
     private volatile @Nullable KnownEntries known;
@@ -79,8 +81,9 @@ final class StoredEntries<K, V> {
         return keys.decode(stored.bytes());
     }
 
-    byte[] bytes(V value) {
-        return values.encode(value);
+    /** Encodes a value, with the unknown properties of the entry from which it was derived, if there is one. */
+    byte[] bytes(V value, @Nullable EntrySnapshot<V> source) {
+        return source == null ? values.encode(value) : values.encodeReplacement(value, source.bytes());
     }
 
     @Nullable
@@ -139,19 +142,30 @@ final class StoredEntries<K, V> {
     EntrySnapshot<V> get(K key) {
         ReadResult<byte[]> read = call(() -> cache.read(key));
         return read.value()
-                .flatMap(bytes -> decoded(key, bytes).map(value -> new EntrySnapshot<>(bytes, value, read.expiresAt())))
+                .flatMap(bytes -> decoded(bytes).map(value -> new EntrySnapshot<>(bytes, value, read.expiresAt())))
                 .orElse(null);
     }
 
-    /** Decodes a value. Removes it if that fails, because it could otherwise be neither read nor replaced. */
-    private Optional<V> decoded(K key, byte[] bytes) {
+    /** Decodes a value. Returns empty if that fails, and leaves the value to other versions of the application. */
+    private Optional<V> decoded(byte[] bytes) {
         try {
             return Optional.of(values.decode(bytes));
         } catch (RuntimeException e) {
-            LOG.warn("cannot decode a cached value; removing it: {}", e.toString());
-            call(() -> cache.compareAndDelete(key, bytes));
+            if (hasWarned.compareAndSet(false, true)) {
+                LOG.warn(
+                        "the cache '{}' has values that cannot be decoded, and count as absent: {}",
+                        name,
+                        e.toString());
+            }
             return Optional.empty();
         }
+    }
+
+    /** Removes a key's value if it cannot be decoded, so that a write finds the key absent. */
+    void removeIfUndecodable(K key) {
+        call(() -> cache.get(key))
+                .filter(bytes -> decoded(bytes).isEmpty())
+                .ifPresent(bytes -> call(() -> cache.compareAndDelete(key, bytes)));
     }
 
     /** Returns the entries of the keys that have a value, without their expiry times. */
@@ -159,7 +173,7 @@ final class StoredEntries<K, V> {
         Map<K, EntrySnapshot<V>> found = new HashMap<>();
         BatchResult<K, byte[]> batch = call(() -> cache.getAll(requestedKeys));
         batch.succeeded()
-                .forEach((key, bytes) -> decoded(key, bytes)
+                .forEach((key, bytes) -> decoded(bytes)
                         .ifPresent(value -> found.put(key, new EntrySnapshot<>(bytes, value, Optional.empty()))));
         // Retries each failed key, and throws if it fails again.
         for (K key : batch.failed().keySet()) {

@@ -49,7 +49,8 @@ final class SpringCache extends AbstractValueAdaptingCache {
     private final MurmurClient client;
     private final CacheSettings settings;
     private final LoadingOptions options;
-    private final Codec<Object> values;
+    private final VariantCodec values;
+    private final VariantWrites variantWrites;
     private final @Nullable CacheOptions sizeLimits;
     private final Cache<Object, Object> atomic;
     private final SpringThreads threads;
@@ -77,10 +78,11 @@ final class SpringCache extends AbstractValueAdaptingCache {
         this.threads = threads;
         this.treatsFailureAsMiss = properties.getOnFailure() == OnFailure.MISS;
         this.options = options(settings);
-        this.values = new NullValueCodec(serializers.get(settings.serializer()));
+        this.values = new VariantCodec(new NullValueCodec(serializers.getForCache(settings.serializer())));
         this.sizeLimits = settings.sizeLimits();
-        Cache<Object, Object> stored =
-                client.cache(MurmurClient.sanitizeCacheName(name), SpringKeys.withPrefix(settings.keyPrefix()), values);
+        Codec<Object> keys = SpringKeys.withPrefix(settings.keyPrefix());
+        Cache<Object, Object> stored = client.cache(MurmurClient.sanitizeCacheName(name), keys, values);
+        this.variantWrites = new VariantWrites(client.cache(stored.name(), keys, Codec.bytes()), values);
         this.atomic = stored;
         this.cache = stored.loading(options);
         this.near = settings.nearBytes() > 0 ? cache.near(settings.nearBytes(), settings.nearStaleness()) : null;
@@ -195,7 +197,12 @@ final class SpringCache extends AbstractValueAdaptingCache {
             return null;
         }
         try {
+            long failuresBefore = values.failureCount();
             Object found = (near == null ? cache.getIfPresent(key) : near.get(key)).orElse(null);
+            if (found == null && values.failureCount() != failuresBefore) {
+                variantWrites.expectPut(key);
+                evictLocal(key);
+            }
             (found == null ? misses : hits).increment();
             return found;
         } catch (MurmurException e) {
@@ -301,13 +308,16 @@ final class SpringCache extends AbstractValueAdaptingCache {
             return null;
         }
         try {
-            // The read fails fast during an outage, and removes an undecodable value.
+            long failuresBefore = values.failureCount();
+            // The read fails fast during an outage.
             Optional<Object> found = cache.getIfPresent(key);
             if (found.isEmpty()) {
                 // Throw a serialization error here, because the request would report it as a cluster failure.
-                values.encode(toStoreValue(value));
-                found = atomic.putIfAbsent(key, toStoreValue(value), options.writeOptions())
-                        .currentValue();
+                byte[] encoded = values.encode(toStoreValue(value));
+                if (values.failureCount() == failuresBefore || !variantWrites.putIfUndecodable(key, encoded)) {
+                    found = atomic.putIfAbsent(key, toStoreValue(value), options.writeOptions())
+                            .currentValue();
+                }
             }
             if (found.isEmpty()) {
                 atomicPuts.increment();
@@ -317,9 +327,13 @@ final class SpringCache extends AbstractValueAdaptingCache {
             handleFailure(e);
             return null;
         } finally {
-            if (near != null) {
-                near.evictLocal(key);
-            }
+            evictLocal(key);
+        }
+    }
+
+    private void evictLocal(Object key) {
+        if (near != null) {
+            near.evictLocal(key);
         }
     }
 
@@ -327,7 +341,10 @@ final class SpringCache extends AbstractValueAdaptingCache {
     public void put(Object key, @Nullable Object value) {
         Object stored = toStoreValue(value);
         change(key, () -> {
-            if (near == null) {
+            if (variantWrites.putIfExpected(key, stored)) {
+                atomicPuts.increment();
+                evictLocal(key);
+            } else if (near == null) {
                 cache.put(key, stored);
             } else {
                 near.put(key, stored);

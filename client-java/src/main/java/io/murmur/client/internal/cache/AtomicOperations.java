@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +120,7 @@ public final class AtomicOperations<K, V> {
                 key,
                 expected,
                 null,
-                before -> checkedCompareAndSet(before, codec.replacement(value, before), options),
+                (before, found) -> checkedCompareAndSet(before, codec.replacement(value, found), options),
                 options);
     }
 
@@ -136,7 +136,13 @@ public final class AtomicOperations<K, V> {
     }
 
     public CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, DefaultRequestOptions options) {
-        return updateIfEqual("compareAndDelete", key, expected, null, AtomicOperation.CompareAndRemove::new, options);
+        return updateIfEqual(
+                "compareAndDelete",
+                key,
+                expected,
+                null,
+                (before, found) -> new AtomicOperation.CompareAndRemove(before),
+                options);
     }
 
     /**
@@ -144,13 +150,14 @@ public final class AtomicOperations<K, V> {
      * an equal value with a different encoding.
      *
      * @param stored the value that the previous attempt found; null in the first attempt
+     * @param expecting creates the operation from the bytes to expect and {@code stored}
      */
     private CompletableFuture<ConditionalResult<V>> updateIfEqual(
             String operation,
             K key,
             V expected,
             @Nullable TypedValue stored,
-            Function<TypedValue, AtomicOperation> expecting,
+            BiFunction<TypedValue, @Nullable TypedValue, AtomicOperation> expecting,
             DefaultRequestOptions options) {
         ResultMapper<CompletableFuture<ConditionalResult<V>>> retryIfEquivalent = (result, trace) -> {
             ConditionalResult<V> change = codec.change(key, result, trace);
@@ -166,7 +173,7 @@ public final class AtomicOperations<K, V> {
         update(
                         operation,
                         key,
-                        () -> expecting.apply(stored == null ? codec.value(expected) : stored),
+                        () -> expecting.apply(stored == null ? codec.value(expected) : stored, stored),
                         options,
                         retryIfEquivalent)
                 .thenCompose(next -> next)

@@ -1,13 +1,19 @@
 package io.murmur.client.internal.codec;
 
 import io.murmur.client.Codec;
+import io.murmur.client.internal.merge.UnknownProperties;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.Externalizable;
 import java.io.IOException;
+import java.io.InvalidClassException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
+import java.io.ObjectStreamField;
 import java.io.UncheckedIOException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@link Codec#javaSerialization}: Java serialization with a given class loader. The JVM's deserialization
@@ -19,6 +25,11 @@ public final class ObjectCodec<T> implements Codec<T> {
 
     public ObjectCodec(ClassLoader classes) {
         this.classes = classes;
+    }
+
+    @Override
+    public byte[] encodeReplacement(T value, byte[] stored) {
+        return UnknownProperties.encodeReplacement(this, value, stored);
     }
 
     @Override
@@ -38,10 +49,13 @@ public final class ObjectCodec<T> implements Codec<T> {
     }
 
     @Override
-    @SuppressWarnings("unchecked")
     public T decode(byte[] bytes) {
-        try (ObjectInputStream in = new ClassLoaderStream(bytes)) {
-            return (T) in.readObject();
+        try {
+            try {
+                return read(new ClassLoaderStream(bytes));
+            } catch (InvalidClassException e) {
+                return read(new ChangedClassStream(bytes));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (ClassNotFoundException e) {
@@ -49,7 +63,14 @@ public final class ObjectCodec<T> implements Codec<T> {
         }
     }
 
-    private final class ClassLoaderStream extends ObjectInputStream {
+    @SuppressWarnings("unchecked")
+    private T read(ObjectInputStream stream) throws IOException, ClassNotFoundException {
+        try (stream) {
+            return (T) stream.readObject();
+        }
+    }
+
+    private class ClassLoaderStream extends ObjectInputStream {
         ClassLoaderStream(byte[] bytes) throws IOException {
             super(new ByteArrayInputStream(bytes));
         }
@@ -60,6 +81,69 @@ public final class ObjectCodec<T> implements Codec<T> {
                 return Class.forName(described.getName(), false, classes);
             } catch (ClassNotFoundException e) {
                 return super.resolveClass(described);
+            }
+        }
+    }
+
+    /**
+     * Accepts another version of a class that declares no {@code serialVersionUID}, if the stream has all its fields.
+     * Otherwise two versions of an application could not read each other's values after any change of the class.
+     */
+    private final class ChangedClassStream extends ClassLoaderStream {
+        private boolean isInDescriptor;
+        private String lastText = "";
+        private @Nullable ObjectStreamClass changed;
+
+        ChangedClassStream(byte[] bytes) throws IOException {
+            super(bytes);
+        }
+
+        @Override
+        protected ObjectStreamClass readClassDescriptor() throws IOException, ClassNotFoundException {
+            isInDescriptor = true;
+            ObjectStreamClass stored = super.readClassDescriptor();
+            isInDescriptor = false;
+            if (changed != null) {
+                for (ObjectStreamField field : changed.getFields()) {
+                    if (stored.getField(field.getName()) == null) {
+                        throw new InvalidClassException(
+                                stored.getName(),
+                                "the stored value lacks the field '" + field.getName()
+                                        + "', and the class declares no serialVersionUID");
+                    }
+                }
+            }
+            changed = null;
+            return stored;
+        }
+
+        @Override
+        public String readUTF() throws IOException {
+            lastText = super.readUTF();
+            return lastText;
+        }
+
+        /** Reads a number. In a class descriptor, it is the {@code serialVersionUID}, and follows the class's name. */
+        @Override
+        public long readLong() throws IOException {
+            long stored = super.readLong();
+            ObjectStreamClass local = isInDescriptor ? unversionedClass(lastText) : null;
+            if (local == null || local.getSerialVersionUID() == stored) {
+                return stored;
+            }
+            changed = local;
+            return local.getSerialVersionUID();
+        }
+
+        private @Nullable ObjectStreamClass unversionedClass(String name) {
+            try {
+                Class<?> type = Class.forName(name, false, classes);
+                boolean isVersioned = Externalizable.class.isAssignableFrom(type)
+                        || Stream.of(type.getDeclaredFields())
+                                .anyMatch(field -> field.getName().equals("serialVersionUID"));
+                return isVersioned ? null : ObjectStreamClass.lookup(type);
+            } catch (ClassNotFoundException e) {
+                return null;
             }
         }
     }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.murmur.client.Codec;
+import io.murmur.client.internal.merge.UnknownProperties;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
@@ -48,6 +49,11 @@ final class Jackson2Codec<T> implements Codec<T> {
             throw new IllegalArgumentException(
                     "cannot parse the JSON as " + type.getTypeName() + ": " + e.getMessage(), e);
         }
+    }
+
+    @Override
+    public byte[] encodeReplacement(T value, byte[] stored) {
+        return UnknownProperties.encodeReplacement(this, value, stored);
     }
 
     @Override

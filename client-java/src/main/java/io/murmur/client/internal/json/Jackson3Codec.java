@@ -1,6 +1,7 @@
 package io.murmur.client.internal.json;
 
 import io.murmur.client.Codec;
+import io.murmur.client.internal.merge.UnknownProperties;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
 import java.util.HashSet;
@@ -48,6 +49,11 @@ final class Jackson3Codec<T> implements Codec<T> {
             throw new IllegalArgumentException(
                     "cannot parse the JSON as " + type.getTypeName() + ": " + e.getMessage(), e);
         }
+    }
+
+    @Override
+    public byte[] encodeReplacement(T value, byte[] stored) {
+        return UnknownProperties.encodeReplacement(this, value, stored);
     }
 
     @Override

@@ -13,6 +13,8 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.TypedValue;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -27,18 +29,21 @@ import org.slf4j.LoggerFactory;
 final class EntryStore<V> {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoadingCache.class);
+    private static final long WARNING_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final InternalCache<byte[], TypedValue> entries;
     private final Cache<byte[], TypedValue> blocking;
     private final Codec<V> values;
     private final DefaultLoadingOptions options;
     private final CircuitBreaker circuitBreaker = new CircuitBreaker();
+    private volatile long nextWarningNanos;
 
     EntryStore(InternalCache<?, V> cache, DefaultLoadingOptions options) {
         this.entries = cache.entries(Codec.bytes());
         this.blocking = entries.synchronous();
         this.values = cache.valueCodec();
         this.options = options;
+        this.nextWarningNanos = nowNanos();
     }
 
     /** Returns the entries, for requests that bypass the circuit breaker. */
@@ -134,6 +139,23 @@ final class EntryStore<V> {
         return TypedValue.string(values.encode(value));
     }
 
+    /** Encodes a loaded value. The codec may keep the undecodable value that it replaces, for other clients. */
+    TypedValue encode(V value, @Nullable ReadResult<TypedValue> undecodable) {
+        TypedValue previous = undecodable == null ? null : undecodable.value().orElseThrow();
+        return previous != null && previous.isString()
+                ? TypedValue.string(values.encodeReplacement(value, previous.bytes()))
+                : encode(value);
+    }
+
+    /** Returns the options for storing a loaded value. It expires no later than an undecodable one that it may keep. */
+    RequestOptions writeOptions(@Nullable ReadResult<TypedValue> undecodable) {
+        Instant end = undecodable == null ? null : undecodable.expiresAt().orElse(null);
+        return end == null
+                ? options.writeOptions()
+                : options.writeOptions(Duration.ofMillis(
+                        Math.max(1, end.toEpochMilli() - entries.clock().wallMillis())));
+    }
+
     /** Decodes an entry. Returns null for no entry, a lease or an undecodable value. */
     @Nullable
     Found<V> decode(@Nullable TypedValue entry) {
@@ -146,7 +168,11 @@ final class EntryStore<V> {
         try {
             return new Found<>(Optional.of(values.decode(entry.bytes())), entry.length());
         } catch (RuntimeException e) {
-            LOG.warn("cannot decode a cached value; removing it so that it is reloaded: {}", e.toString());
+            long now = nowNanos();
+            if (now - nextWarningNanos >= 0) {
+                nextWarningNanos = now + WARNING_PAUSE_NANOS;
+                LOG.warn("cannot decode a value of cache '{}', so it is a miss: {}", entries.name(), e.toString());
+            }
             return null;
         }
     }
@@ -155,11 +181,13 @@ final class EntryStore<V> {
      * Stores a loader's result if the key still has the previous entry, and returns its version if it did.
      *
      * @param loaded the encoded value; null if the loader found none
+     * @param expiry sets the TTL of that value
      */
-    CompletableFuture<Optional<EntryVersion>> replace(byte[] key, TypedValue previous, @Nullable TypedValue loaded) {
+    CompletableFuture<Optional<EntryVersion>> replace(
+            byte[] key, TypedValue previous, @Nullable TypedValue loaded, RequestOptions expiry) {
         return guardedAtomic(key, () -> {
                     if (loaded != null) {
-                        return entries.compareAndSet(key, previous, loaded, options.writeOptions());
+                        return entries.compareAndSet(key, previous, loaded, expiry);
                     }
                     return options.missTtl().isZero()
                             ? entries.compareAndDelete(key, previous)

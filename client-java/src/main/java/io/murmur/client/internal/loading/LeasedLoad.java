@@ -150,8 +150,7 @@ final class LeasedLoad<K, V> {
                 store.readAll(keys.stream().map(owned -> owned.key.bytes()).toList());
         return Steps.all(IntStream.range(0, keys.size())
                 .mapToObj(i -> reads.get(i)
-                        .thenAcceptAsync(
-                                read -> keys.get(i).observe(read.value().orElse(null), tick), executor)
+                        .thenAcceptAsync(read -> keys.get(i).observe(read, tick), executor)
                         .exceptionallyCompose(keys.get(i)::onRequestFailure)));
     }
 
@@ -171,7 +170,7 @@ final class LeasedLoad<K, V> {
                             results.put(key, outcome.found());
                         } else {
                             inFlight.remove(key, load);
-                            remaining.add(Miss.of(key, null));
+                            remaining.add(new Miss<>(key, null, true));
                         }
                     });
                     return remaining.isEmpty() ? Steps.done() : run(remaining);
@@ -193,7 +192,7 @@ final class LeasedLoad<K, V> {
         private final EncodedKey<K> key;
         private final Load<V> load;
         private final LoadLease<byte[]> lease;
-        private @Nullable TypedValue undecodable;
+        private @Nullable ReadResult<TypedValue> undecodable;
         private State state;
 
         OwnedKey(Miss<K> miss, Load<V> load) {
@@ -206,7 +205,9 @@ final class LeasedLoad<K, V> {
 
         CompletableFuture<Void> acquire() {
             long tick = inFlight.tick();
-            return store.guardedAtomic(key.bytes(), () -> lease.acquire(undecodable, key.tags()))
+            TypedValue previous =
+                    undecodable == null ? null : undecodable.value().orElseThrow();
+            return store.guardedAtomic(key.bytes(), () -> lease.acquire(previous, key.tags()))
                     .thenCompose(result -> {
                         if (result.applied()) {
                             state = State.LEASED;
@@ -218,8 +219,13 @@ final class LeasedLoad<K, V> {
                     .exceptionallyCompose(this::onRequestFailure);
         }
 
+        void observe(ReadResult<TypedValue> read, long tick) {
+            undecodable = Miss.of(key, read).undecodable();
+            observe(read.value().orElse(null), tick);
+        }
+
         /** Handles the entry found by a request that was sent after {@code tick}. */
-        void observe(@Nullable TypedValue entry, long tick) {
+        private void observe(@Nullable TypedValue entry, long tick) {
             Found<V> found = store.decode(entry);
             if (found != null) {
                 finish(found, tick);
@@ -227,7 +233,6 @@ final class LeasedLoad<K, V> {
                 state = State.CONTENDED;
             } else {
                 state = State.FREE;
-                undecodable = entry;
             }
         }
 
@@ -244,7 +249,7 @@ final class LeasedLoad<K, V> {
 
         /** Replaces the lease with the value of a loader that was called after {@code loadTick}. */
         CompletableFuture<Void> store(@Nullable V value, long loadTick) {
-            TypedValue entry = value == null ? null : store.encode(value);
+            TypedValue entry = value == null ? null : store.encode(value, undecodable);
             Found<V> found = new Found<>(Optional.ofNullable(value), entry == null ? 0 : entry.length());
             if (state == State.UNREACHABLE) {
                 finish(found, loadTick);
@@ -252,7 +257,7 @@ final class LeasedLoad<K, V> {
             }
             lease.stopRenewing();
             long storeTick = inFlight.tick();
-            return store.replace(key.bytes(), lease.token(), entry)
+            return store.replace(key.bytes(), lease.token(), entry, store.writeOptions(undecodable))
                     .exceptionally(failure -> {
                         LOG.warn(
                                 "cannot cache a loaded value: {}",

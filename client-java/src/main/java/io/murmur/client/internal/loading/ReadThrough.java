@@ -89,9 +89,7 @@ final class ReadThrough<K, V> {
             return resolveBlocking(unreachable(encoded, e, loader), loader);
         }
         Found<V> found = inspect(encoded, read, loader);
-        return found != null
-                ? found
-                : resolveBlocking(Miss.of(encoded, read.value().orElse(null)), loader);
+        return found != null ? found : resolveBlocking(Miss.of(encoded, read), loader);
     }
 
     private Found<V> resolveBlocking(Miss<K> miss, @Nullable Loader<K, V> loader) {
@@ -119,7 +117,7 @@ final class ReadThrough<K, V> {
                                     ReadResult<TypedValue> read = reads.get(i).join();
                                     Found<V> found = inspect(key, read, loader);
                                     if (found == null) {
-                                        misses.add(Miss.of(key, read.value().orElse(null)));
+                                        misses.add(Miss.of(key, read));
                                     } else {
                                         results.put(key, found);
                                     }
@@ -164,19 +162,14 @@ final class ReadThrough<K, V> {
         return new Miss<>(key, null, false);
     }
 
-    /** Loads the missing keys. Without a loader, only deletes their undecodable values. */
+    /** Loads the missing keys. Without a loader, an undecodable value stays, because other clients may decode it. */
     private CompletableFuture<Void> resolve(
             List<Miss<K>> misses,
             @Nullable Loader<K, V> loader,
             Executor executor,
             Map<EncodedKey<K>, Found<V>> results) {
         if (loader == null) {
-            return Steps.forEach(
-                    misses,
-                    executor,
-                    miss -> miss.undecodable() == null
-                            ? Steps.done()
-                            : store.entries().compareAndDelete(miss.key().bytes(), miss.undecodable()));
+            return Steps.done();
         }
         return Steps.forEachChunk(
                 misses,

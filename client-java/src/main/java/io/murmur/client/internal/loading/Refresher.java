@@ -125,7 +125,7 @@ final class Refresher<K, V> {
                                     key,
                                     previous,
                                     executor,
-                                    () -> store.replace(key.bytes(), previous, entry)
+                                    () -> store.replace(key.bytes(), previous, entry, options.writeOptions())
                                             .thenApply(Optional::isPresent));
                         },
                         executor);

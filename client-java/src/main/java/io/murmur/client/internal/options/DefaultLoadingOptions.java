@@ -215,6 +215,13 @@ public final class DefaultLoadingOptions implements LoadingOptions {
         return RequestOptions.defaults().ttl(jittered.plus(staleWhileRevalidate()));
     }
 
+    /** Returns options that set the given TTL, unless the configured one is shorter. */
+    public RequestOptions writeOptions(Duration maxTtl) {
+        return settings.ttl != null && settings.ttl.plus(staleWhileRevalidate()).compareTo(maxTtl) <= 0
+                ? writeOptions()
+                : RequestOptions.defaults().ttl(maxTtl);
+    }
+
     /** Creates the default executor, whose daemon threads exit when idle. */
     private static Executor threads() {
         AtomicInteger number = new AtomicInteger();

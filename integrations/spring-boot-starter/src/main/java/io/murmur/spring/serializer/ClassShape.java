@@ -4,12 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /** Describes the stored fields of classes, to detect values that another version of the application wrote. */
@@ -43,12 +49,52 @@ final class ClassShape {
         return FINGERPRINTS.get(type);
     }
 
-    /** Throws an {@link IllegalArgumentException} if a class no longer has the stored fingerprint. */
-    static void check(Class<?> type, String storedFingerprint) {
-        if (!fingerprint(type).equals(storedFingerprint)) {
-            throw new IllegalArgumentException(
-                    "the fields of " + type.getName() + " have changed since the value was stored");
+    /**
+     * Throws an {@link IllegalArgumentException} unless another version of a class has all fields of this one, and
+     * more. If the names are the same, the fingerprints differ because a type has changed.
+     */
+    static void checkExtended(Class<?> type, boolean isFieldMissing, boolean hasUnknownField) {
+        if (isFieldMissing || !hasUnknownField) {
+            throw changed(type);
         }
+    }
+
+    /**
+     * Throws an {@link IllegalArgumentException} if a collection in an object has other elements than its field
+     * declares. The application would get a {@link ClassCastException} later.
+     */
+    static void checkElements(Object object) {
+        for (Field field : fields(object.getClass())) {
+            if (field.getGenericType() instanceof ParameterizedType
+                    && field.trySetAccessible()
+                    && !conforms(ReflectionUtils.getField(field, object), ResolvableType.forField(field))) {
+                throw changed(object.getClass());
+            }
+        }
+    }
+
+    private static boolean conforms(@Nullable Object value, ResolvableType type) {
+        if (value == null || type.resolve() == null) {
+            return true;
+        } else if (!type.toClass().isInstance(value)) {
+            return false;
+        } else if (value instanceof Map<?, ?> map) {
+            return allConform(map.keySet(), type.asMap().getGeneric(0))
+                    && allConform(map.values(), type.asMap().getGeneric(1));
+        } else if (value instanceof Optional<?> optional) {
+            return conforms(optional.orElse(null), type.as(Optional.class).getGeneric());
+        }
+        return !(value instanceof Collection<?> elements)
+                || allConform(elements, type.asCollection().getGeneric());
+    }
+
+    private static boolean allConform(Collection<?> values, ResolvableType type) {
+        return values.stream().allMatch(value -> conforms(value, type));
+    }
+
+    private static IllegalArgumentException changed(Class<?> type) {
+        return new IllegalArgumentException(
+                "the fields of " + type.getName() + " have changed since the value was stored");
     }
 
     /** Returns the non-transient instance fields that are not inherited from the JDK; a record's in component order. */

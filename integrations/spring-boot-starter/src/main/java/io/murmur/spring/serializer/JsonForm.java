@@ -26,6 +26,9 @@ sealed interface JsonForm {
 
     /** Creates an object from the values of its fields. */
     interface Creator {
+        /** Stands for a field that was not stored, which gets its default value. */
+        Object MISSING = new Object();
+
         Object create(@Nullable Object[] values) throws ReflectiveOperationException;
     }
 }

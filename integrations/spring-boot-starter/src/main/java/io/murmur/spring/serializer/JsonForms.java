@@ -306,7 +306,8 @@ final class JsonForms {
         try {
             if (type.isRecord()) {
                 Class<?>[] parameters = fields.stream().map(Field::getType).toArray(Class<?>[]::new);
-                return ReflectionUtils.accessibleConstructor(type, parameters)::newInstance;
+                Constructor<?> canonical = ReflectionUtils.accessibleConstructor(type, parameters);
+                return values -> canonical.newInstance(withDefaults(values, parameters));
             }
             Constructor<?> constructor = ReflectionUtils.accessibleConstructor(type);
             return values -> fill(constructor.newInstance(), fields, values);
@@ -316,10 +317,22 @@ final class JsonForms {
         }
     }
 
+    private static @Nullable Object[] withDefaults(@Nullable Object[] values, Class<?>[] types) {
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] == Creator.MISSING) {
+                values[i] =
+                        types[i] == Optional.class ? Optional.empty() : Array.get(Array.newInstance(types[i], 1), 0);
+            }
+        }
+        return values;
+    }
+
     private static Object fill(Object instance, List<Field> fields, @Nullable Object[] values)
             throws IllegalAccessException {
         for (int i = 0; i < values.length; i++) {
-            fields.get(i).set(instance, values[i]);
+            if (values[i] != Creator.MISSING) {
+                fields.get(i).set(instance, values[i]);
+            }
         }
         return instance;
     }

@@ -3,6 +3,7 @@ package io.murmur.spring.serializer;
 import static java.util.Objects.requireNonNull;
 
 import io.murmur.client.Codec;
+import io.murmur.spring.serializer.JsonForm.Creator;
 import io.murmur.spring.serializer.JsonForm.Elements;
 import io.murmur.spring.serializer.JsonForm.Fields;
 import io.murmur.spring.serializer.JsonForm.Scalar;
@@ -10,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +56,7 @@ final class JsonSerializer implements Codec<Object> {
             .build();
 
     private final AllowedTypes allowed;
+    private final boolean needsAllFields;
     private final StoredType serialized;
     private final Map<Class<?>, StoredType> byClass = new ConcurrentHashMap<>();
     private final Map<String, StoredType> byTag = new ConcurrentHashMap<>();
@@ -61,8 +64,11 @@ final class JsonSerializer implements Codec<Object> {
     /** An allowed class, with the value of its type property. */
     private record StoredType(Class<?> type, String tag, JsonForm form) {}
 
-    JsonSerializer(AllowedTypes allowed, JavaSerializer java) {
+    /** Creates a serializer. Unless it needs all fields, those that a stored value lacks get their default values. */
+    JsonSerializer(AllowedTypes allowed, boolean needsAllFields) {
+        JavaSerializer java = new JavaSerializer(allowed, needsAllFields);
         this.allowed = allowed;
+        this.needsAllFields = needsAllFields;
         this.serialized = new StoredType(
                 Serializable.class,
                 Serializable.class.getName(),
@@ -86,14 +92,14 @@ final class JsonSerializer implements Codec<Object> {
         return new StoredType(type, fingerprint.isEmpty() ? type.getName() : type.getName() + "#" + fingerprint, form);
     }
 
+    /** Returns this application's version of the class that a tag names. */
     private StoredType resolve(String tag) {
         StoredType stored = byTag.get(tag);
         if (stored == null) {
-            String[] parts = tag.split("#", 2);
-            Class<?> type = allowed.load(parts[0]);
-            ClassShape.check(type, parts.length == 2 ? parts[1] : "");
-            stored = storedType(type);
-            byTag.put(tag, stored);
+            stored = byTag.computeIfAbsent(tag.split("#", 2)[0], name -> storedType(allowed.load(name)));
+            if (stored.tag().equals(tag)) {
+                byTag.put(tag, stored);
+            }
         }
         return stored;
     }
@@ -189,9 +195,10 @@ final class JsonSerializer implements Codec<Object> {
 
     private Object readTagged(JsonParser in) {
         expect(TYPE.equals(in.nextName()) && in.nextToken() == JsonToken.VALUE_STRING);
-        StoredType stored = resolve(in.getString());
+        String tag = in.getString();
+        StoredType stored = resolve(tag);
         if (stored.form() instanceof Fields object) {
-            return readFields(in, stored.type(), object);
+            return readFields(in, stored.type(), object, !tag.equals(stored.tag()));
         }
         expect(VALUE.equals(in.nextName()));
         in.nextToken();
@@ -217,17 +224,32 @@ final class JsonSerializer implements Codec<Object> {
         return elements;
     }
 
-    private Object readFields(JsonParser in, Class<?> type, Fields object) {
+    private Object readFields(JsonParser in, Class<?> type, Fields object, boolean isOtherVersion) {
         @Nullable Object[] values = new Object[object.fields().size()];
-        for (int count = 0; count < values.length; count++) {
-            int index = object.indexes().getOrDefault(in.nextName(), -1);
-            expect(index >= 0);
+        Arrays.fill(values, Creator.MISSING);
+        int missing = values.length;
+        boolean hasUnknown = false;
+        for (String name = in.nextName(); name != null; name = in.nextName()) {
+            Integer index = object.indexes().get(name);
             in.nextToken();
-            values[index] = read(in, object.fields().get(index).getType());
+            if (index == null) {
+                hasUnknown = true;
+                in.skipChildren();
+            } else {
+                expect(values[index] == Creator.MISSING);
+                values[index] = read(in, object.fields().get(index).getType());
+                missing--;
+            }
         }
-        expect(in.nextToken() == JsonToken.END_OBJECT);
+        if (needsAllFields && (isOtherVersion || missing > 0)) {
+            ClassShape.checkExtended(type, missing > 0, hasUnknown);
+        }
         try {
-            return object.creator().create(values);
+            Object instance = object.creator().create(values);
+            if (isOtherVersion) {
+                ClassShape.checkElements(instance);
+            }
+            return instance;
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(
                     "cannot create a " + type.getName() + ": " + Objects.requireNonNullElse(e.getCause(), e), e);

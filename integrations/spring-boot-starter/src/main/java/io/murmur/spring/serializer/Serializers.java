@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>The built-in codecs, {@code json} and {@code java}, store the name and a fingerprint of the fields of each class
- * in a value. They throw an {@link IllegalArgumentException} for a class that is not allowed, and when they decode a
- * value that was stored with different fields.
+ * in a value. They throw an {@link IllegalArgumentException} for a class that is not allowed. When they decode a
+ * value of another version of the application, they skip unknown fields, and throw that exception if a known field has
+ * an incompatible value.
  */
 public final class Serializers {
 
     private final ClassLoader classLoader;
     private final List<String> allowedTypes;
-    private final JavaSerializer java;
-    private final JsonSerializer json;
+    private final AllowedTypes allowed;
     private final Function<String, @Nullable Codec<Object>> custom;
 
     /**
@@ -38,9 +38,7 @@ public final class Serializers {
             ClassLoader classLoader,
             Collection<String> allowedTypes,
             Function<String, @Nullable Codec<Object>> custom) {
-        AllowedTypes allowed = new AllowedTypes(classLoader, allowedTypes);
-        this.java = new JavaSerializer(allowed);
-        this.json = new JsonSerializer(allowed, java);
+        this.allowed = new AllowedTypes(classLoader, allowedTypes);
         this.custom = custom;
         this.classLoader = classLoader;
         this.allowedTypes = List.copyOf(allowedTypes);
@@ -55,34 +53,73 @@ public final class Serializers {
     }
 
     /**
-     * Returns a codec by name. It decodes each value that it encodes, and throws an {@link IllegalArgumentException} if
-     * that fails, because such a value would otherwise be a cache miss forever.
+     * Returns a codec by name, for values that cannot be loaded again, such as session attributes. The built-in codecs
+     * give default values to the fields that a stored value lacks, and implement {@link Codec#encodeReplacement}.
+     *
+     * <p>The codec decodes each value that it encodes, and throws an {@link IllegalArgumentException} if that fails.
      *
      * @param name {@code json}, {@code java} or the name of a custom codec
      * @throws IllegalArgumentException if no codec has that name
      */
     public Codec<Object> get(String name) {
+        return get(name, false);
+    }
+
+    /**
+     * Returns a codec like {@link #get}, for the results of methods. The built-in codecs reject a stored value that
+     * lacks a field, so that the method is invoked again.
+     *
+     * @throws IllegalArgumentException if no codec has that name
+     */
+    public Codec<Object> getForCache(String name) {
+        return get(name, true);
+    }
+
+    private Codec<Object> get(String name, boolean needsAllFields) {
         Codec<Object> codec = switch (name.toLowerCase(Locale.ROOT)) {
-            case "json" -> json;
-            case "java" -> java;
+            case "json" -> keepingUnknownFields(new JsonSerializer(allowed, needsAllFields));
+            case "java" -> keepingUnknownFields(new JavaSerializer(allowed, needsAllFields));
             default -> custom.apply(name);
         };
         if (codec == null) {
             throw new IllegalArgumentException(
                     "unknown serializer '" + name + "'; use json, java or the name of a Codec bean");
         }
-        return Codec.of(value -> encodeAndVerify(codec, value), codec::decode);
+        return new VerifyingCodec(codec);
     }
 
-    private static byte[] encodeAndVerify(Codec<Object> codec, Object value) {
-        byte[] bytes = codec.encode(value);
-        try {
-            requireNonNull(codec.decode(bytes), "the codec returned null");
-        } catch (RuntimeException e) {
-            throw new IllegalArgumentException(
-                    "a " + value.getClass().getTypeName() + " can be serialized but not read back: " + e.getMessage(),
-                    e);
+    private static Codec<Object> keepingUnknownFields(Codec<Object> serializer) {
+        return Codec.of(serializer::encode, serializer::decode);
+    }
+
+    /** Rejects a value that cannot be read back, which would otherwise be a cache miss forever. */
+    private record VerifyingCodec(Codec<Object> codec) implements Codec<Object> {
+
+        @Override
+        public byte[] encode(Object value) {
+            return verify(value, codec.encode(value));
         }
-        return bytes;
+
+        @Override
+        public byte[] encodeReplacement(Object value, byte[] stored) {
+            return verify(value, codec.encodeReplacement(value, stored));
+        }
+
+        @Override
+        public Object decode(byte[] bytes) {
+            return codec.decode(bytes);
+        }
+
+        private byte[] verify(Object value, byte[] bytes) {
+            try {
+                requireNonNull(codec.decode(bytes), "the codec returned null");
+            } catch (RuntimeException e) {
+                throw new IllegalArgumentException(
+                        "a " + value.getClass().getTypeName() + " can be serialized but not read back: "
+                                + e.getMessage(),
+                        e);
+            }
+            return bytes;
+        }
     }
 }

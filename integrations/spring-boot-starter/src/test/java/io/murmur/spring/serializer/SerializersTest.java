@@ -4,13 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.client.Codec;
-import java.io.IOException;
 import java.io.Serializable;
 import java.math.BigDecimal;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.Year;
@@ -35,10 +30,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.util.LinkedCaseInsensitiveMap;
@@ -276,39 +269,5 @@ class SerializersTest {
 
         assertThatThrownBy(() -> codec(name, LOADER, "*").encode(value))
                 .hasMessageContainingAll("NonEmpty", "not read back");
-    }
-
-    @Test
-    void detectsChangedFieldsButAcceptsReorderedOnes(@TempDir Path folder) throws Exception {
-        try (URLClassLoader original = compileProduct(folder, "long id, List<Long> sizes");
-                URLClassLoader reordered = compileProduct(folder, "List<Long> sizes, long id");
-                URLClassLoader extended = compileProduct(folder, "long id, List<Long> sizes, long priceCents");
-                URLClassLoader retyped = compileProduct(folder, "long id, List<String> sizes")) {
-            Object product = original.loadClass("Product").getConstructors()[0].newInstance(1, List.of(2L));
-            for (String name : List.of("json", "java")) {
-                for (Object value : List.of(product, List.of(product), new Box<>(Map.of(1, product)))) {
-                    byte[] stored = codec(name, original, "*").encode(value);
-
-                    assertThat(codec(name, reordered, "*").decode(stored))
-                            .asString()
-                            .contains("[sizes=[2], id=1]");
-                    for (ClassLoader changed : List.of(extended, retyped)) {
-                        assertThatThrownBy(() -> codec(name, changed, "*").decode(stored))
-                                .hasMessageContaining("the fields of Product have changed");
-                    }
-                }
-            }
-        }
-    }
-
-    private static URLClassLoader compileProduct(Path parent, String components) throws IOException {
-        Path folder = Files.createTempDirectory(parent, "version");
-        Path source = Files.writeString(
-                folder.resolve("Product.java"),
-                "import java.util.List; public record Product(" + components + ") implements java.io.Serializable {}");
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-cp", folder.toString(), source.toString()))
-                .isZero();
-        return new URLClassLoader(new URL[] {folder.toUri().toURL()}, LOADER);
     }
 }

@@ -1,0 +1,17 @@
+package io.murmur.client.internal.merge;
+
+import java.util.Map;
+
+/** Converts between encoded values and {@link ValueNode}s, without the application's classes. Thread-safe. */
+interface ValueFormat {
+
+    /** Parses a value. Throws an unchecked exception if it is malformed, or uses an unsupported feature. */
+    ValueNode parse(byte[] bytes);
+
+    /**
+     * Encodes a value that may contain nodes of another one.
+     *
+     * @param successors the nodes of this value that take the place of nodes of the other one
+     */
+    byte[] write(ValueNode root, Map<ValueNode, ValueNode> successors);
+}
