@@ -13,6 +13,8 @@ import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.QueueView;
+import io.murmur.client.RequestOptions;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageLists;
@@ -119,16 +121,19 @@ class LargeCollectionBackupTest {
 
     private void assertRestoresAllTypes(String location) throws Exception {
         addToAllTypes(0);
+        queue().send("later", Duration.ofHours(1));
         redis.run("EXPIRE hash 1000");
         List<String> saved = readAllTypes();
         murmur("backup", "create", location, "--grace=20000");
         redis.run("RENAME list original");
+        redis.run("DEL queue");
         addToAllTypes(1000);
 
         murmur("backup", "restore", location);
 
         assertThat(readAllTypes()).isEqualTo(saved);
         assertThat(root("list").id()).isNotEqualTo(root("original").id());
+        assertThat(queue().delayedCount()).isOne();
         addToAllTypes(1000);
         assertThat(redis.run("ZCARD zset")).isEqualTo("80");
     }
@@ -315,6 +320,35 @@ class LargeCollectionBackupTest {
         assertThat(Arrays.mismatch(
                         transfers.read(List.of(page.name())).getFirst().content(), content))
                 .isEqualTo(-1);
+    }
+
+    @Test
+    @Tag("soak")
+    void exportAndImportKeepTheDelayedMessagesOfALargeQueue() throws Exception {
+        List<String> bodies = IntStream.range(0, 10_000)
+                .mapToObj(LargeCollectionBackupTest::element)
+                .toList();
+        for (int from = 0; from < bodies.size(); from += 1000) {
+            queue().sendAll(bodies.subList(from, from + 1000));
+            queue().sendAll(bodies.subList(from, from + 1000), Duration.ofHours(1));
+        }
+        String file = folder.resolve("dump.rdb").toString();
+        murmur("export", file, "--for=redis-7.0");
+        redis.run("DEL queue");
+
+        murmur("import", file);
+
+        assertThat(List.of(queue().size(), queue().delayedCount())).containsExactly(20_000L, 10_000L);
+        try (OriginalRedis original = OriginalRedis.start(folder);
+                RespClient target = original.client()) {
+            assertThat(target.run("XLEN queue")).isEqualTo("10000");
+        }
+    }
+
+    private QueueView<String> queue() {
+        return client.cache("default", Codec.string(), Codec.string())
+                .queueView("queue", Codec.string())
+                .withOptions(RequestOptions.defaults().timeout(Duration.ofMinutes(1)));
     }
 
     private void addToAllTypes(int first) throws IOException {

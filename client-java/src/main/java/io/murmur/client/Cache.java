@@ -640,11 +640,19 @@ public interface Cache<K, V> {
     /**
      * Returns a view of the Redis stream at a key as a work queue, like {@link #mapView}.
      *
-     * @param visibilityTimeout the time after which this view receives a message that another delivery has not
-     *     acknowledged, from 1 ms to 36,525 days. All consumers of a queue should agree on it
-     * @throws IllegalArgumentException if the timeout is out of range
+     * @throws IllegalArgumentException if the dead-letter queue is this queue, or belongs to another cache
      */
-    <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout);
+    <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, QueueOptions options);
+
+    /** Returns a queue view with the given {@linkplain QueueOptions#visibilityTimeout visibility timeout}. */
+    default <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout) {
+        return queueView(key, bodyCodec, QueueOptions.defaults().visibilityTimeout(visibilityTimeout));
+    }
+
+    /** Returns a queue view with the {@linkplain QueueOptions#defaults default options}. */
+    default <E> QueueView<E> queueView(K key, Codec<E> bodyCodec) {
+        return queueView(key, bodyCodec, QueueOptions.defaults());
+    }
 
     /** Returns a feed of future changes to this cache. The feed starts at most one second after it is first polled. */
     ChangeFeed<K, V> changes();

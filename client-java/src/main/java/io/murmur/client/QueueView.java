@@ -9,12 +9,15 @@ import java.util.Optional;
 /**
  * A work queue with at-least-once delivery. A received message is hidden from other consumers, and is delivered again
  * unless it is acknowledged within the visibility timeout. A delivery is <em>stale</em> once its message has been
- * acknowledged, released or delivered again. Passing a message of another queue causes an
+ * acknowledged, released, dead-lettered or delivered again. Passing a message of another queue causes an
  * {@link IllegalArgumentException}.
  *
  * <p>Redis clients see a stream with the consumer group {@code workers}, whose entries have the field {@code body}.
- * {@link #size} is the length of the stream, which includes the messages in flight. See {@link CollectionView} for
- * errors and thread-safety.
+ * {@link #size} includes the messages that are delayed or in flight. A queue does not inherit its cache's default TTL.
+ * Delays and dead letters require cluster version 5.
+ *
+ * <p>Share one view among threads: it combines their concurrent calls of {@code send}, {@code receive} and
+ * {@code acknowledge} into fewer requests. See {@link CollectionView} for errors and thread-safety.
  *
  * @param <E> the type of the message bodies
  */
@@ -27,6 +30,20 @@ public interface QueueView<E> extends CollectionView {
     /** Appends messages in order, and returns their ids. */
     List<String> sendAll(Collection<? extends E> bodies);
 
+    /** Sends one message like {@link #sendAll(Collection, Duration)}. */
+    default void send(E body, Duration delay) {
+        sendAll(List.of(Objects.requireNonNull(body, "body")), delay);
+    }
+
+    /**
+     * Stores messages that no consumer can receive until a delay has passed on the cluster's clock. They then join the
+     * end of the queue, in the order of their due times, and get their ids.
+     *
+     * @param delay at most 36,525 days; zero or less sends the messages immediately
+     * @throws IllegalArgumentException if the delay is too long
+     */
+    void sendAll(Collection<? extends E> bodies, Duration delay);
+
     /** Receives one message like {@link #receive(int, Duration)}; empty if none becomes available in time. */
     default Optional<QueueMessage<E>> receive(Duration maxWait) throws InterruptedException {
         return receive(1, maxWait).stream().findFirst();
@@ -34,9 +51,12 @@ public interface QueueView<E> extends CollectionView {
 
     /**
      * Waits until a message is available, and receives up to {@code count} messages. Redeliveries come first, and then
-     * new messages in the order in which they were sent. A batch ends early once it has 1 MiB.
+     * new messages in the order in which they were sent. A batch ends early once it has 10,000 messages or about 1 MiB.
      *
-     * @param count from 1 to 100
+     * <p>Messages that have reached the {@linkplain QueueOptions#maxDeliveries limit on deliveries} are moved to the
+     * dead-letter queue instead, even if that takes longer than {@code maxWait}.
+     *
+     * @param count at least 1
      * @param maxWait how long to wait, independently of the request timeout; zero or less does not wait
      * @return the messages; empty if none became available in time
      * @throws IllegalArgumentException if {@code count} is out of range
@@ -45,19 +65,57 @@ public interface QueueView<E> extends CollectionView {
     List<QueueMessage<E>> receive(int count, Duration maxWait) throws InterruptedException;
 
     /** Removes a processed message. Returns false, and changes nothing, if the delivery is stale. */
-    boolean acknowledge(QueueMessage<E> message);
+    default boolean acknowledge(QueueMessage<E> message) {
+        return acknowledgeAll(List.of(Objects.requireNonNull(message, "message"))) > 0;
+    }
 
     /** Acknowledges the deliveries that are not stale, and returns their number. */
     long acknowledgeAll(Collection<QueueMessage<E>> messages);
 
     /** Restarts a message's visibility timeout. Returns false, and changes nothing, if the delivery is stale. */
-    boolean extend(QueueMessage<E> message);
+    default boolean extend(QueueMessage<E> message) {
+        return extendAll(List.of(Objects.requireNonNull(message, "message"))) > 0;
+    }
+
+    /** Restarts the visibility timeouts of the deliveries that are not stale, and returns their number. */
+    long extendAll(Collection<QueueMessage<E>> messages);
 
     /** Makes a message available again immediately. Returns false, and changes nothing, if the delivery is stale. */
-    boolean release(QueueMessage<E> message);
+    default boolean release(QueueMessage<E> message) {
+        return release(message, Duration.ZERO);
+    }
 
-    /** Returns the number of messages that have been delivered but not acknowledged. */
+    /** Releases one message like {@link #releaseAll(Collection, Duration)}. Returns false if the delivery is stale. */
+    default boolean release(QueueMessage<E> message, Duration delay) {
+        return releaseAll(List.of(Objects.requireNonNull(message, "message")), delay) > 0;
+    }
+
+    /** Releases the deliveries that are not stale, and returns their number. */
+    default long releaseAll(Collection<QueueMessage<E>> messages) {
+        return releaseAll(messages, Duration.ZERO);
+    }
+
+    /**
+     * Ends the deliveries that are not stale, and returns their number. Their messages keep their ids and delivery
+     * counts, and become available after a delay, whatever the visibility timeout. Use it to retry with backoff.
+     *
+     * @param delay at most 36,525 days; zero or less makes the messages available immediately
+     * @throws IllegalArgumentException if the delay is too long
+     */
+    long releaseAll(Collection<QueueMessage<E>> messages, Duration delay);
+
+    /**
+     * Moves a message to the dead-letter queue without further deliveries. Does nothing if the delivery is stale.
+     *
+     * @throws IllegalStateException if this view has no {@linkplain QueueOptions#maxDeliveries dead-letter queue}
+     */
+    void deadLetter(QueueMessage<E> message);
+
+    /** Returns the number of messages that have been delivered, and were neither acknowledged nor delayed since. */
     long inFlightCount();
+
+    /** Returns the number of messages that were sent or released with a delay. It may include some that are due. */
+    long delayedCount();
 
     @Override
     QueueView<E> withOptions(RequestOptions options);

@@ -82,7 +82,12 @@ public interface TransactionContext {
     <C extends CollectionView> C view(C view);
 
     /** Appends a message to a queue. The message gets its id at the commit. */
-    <E> void send(QueueView<E> queue, E body);
+    default <E> void send(QueueView<E> queue, E body) {
+        send(queue, body, Duration.ZERO);
+    }
+
+    /** Sends a {@linkplain QueueView#send(Object, Duration) delayed message}. The delay counts from the commit. */
+    <E> void send(QueueView<E> queue, E body, Duration delay);
 
     /**
      * Removes a message that was received before the transaction. Returns false, and changes nothing, if the delivery

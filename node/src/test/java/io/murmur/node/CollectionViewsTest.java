@@ -270,8 +270,8 @@ class CollectionViewsTest {
 
         redis.run("XDEL queue " + first);
         QueueMessage<String> again = cache.queueView("queue", TEXT, Duration.ofMillis(1))
-                .receive(HOUR)
-                .orElseThrow();
+                .receive(2, HOUR)
+                .getFirst();
         assertThat(again.id()).isEqualTo(second);
         assertThat(again.deliveryCount()).isEqualTo(2);
         assertThat(queue.extend(again)).isTrue();

@@ -12,6 +12,7 @@ import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.MapView;
 import io.murmur.client.NearCache;
+import io.murmur.client.QueueOptions;
 import io.murmur.client.QueueView;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
@@ -32,7 +33,6 @@ import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
-import io.murmur.client.internal.options.Durations;
 import io.murmur.client.internal.view.CheckedCodec;
 import io.murmur.client.internal.view.DefaultMapView;
 import io.murmur.client.internal.view.DefaultQueueView;
@@ -222,12 +222,9 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     }
 
     @Override
-    public <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, Duration visibilityTimeout) {
+    public <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, QueueOptions options) {
         ViewRequests requests = viewRequests(key);
-        return new DefaultQueueView<>(
-                requests,
-                CheckedCodec.ofValues(requests.key(), "body", bodyCodec),
-                Durations.checkTtl("visibilityTimeout", visibilityTimeout).toMillis());
+        return new DefaultQueueView<>(requests, CheckedCodec.ofValues(requests.key(), "body", bodyCodec), options);
     }
 
     private ViewRequests viewRequests(K key) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name a hash field, a member, or the id of a message
  * @param value the value of a field or the body of a message, otherwise null
- * @param number the bits of a member's score or the delivery count of a message, otherwise 0
+ * @param number the bits of a member's score or the delivery count or delay of a message, otherwise 0
  */
 public record ViewElement(byte[] name, byte @Nullable [] value, long number) {
     /** An upper bound on the encoded size of the lengths and the number. */

@@ -16,10 +16,10 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     /** Maximum {@linkplain ViewElement#totalBytes size} of the elements of one operation or result. */
     public static final int MAX_BYTES = 15 << 20;
 
-    /** Maximum number of messages that one operation can receive. */
-    public static final int MAX_RECEIVED = 100;
+    /** Maximum number of messages that one operation can receive from a node of cluster version 4. */
+    public static final int MAX_RECEIVED_IN_V4 = 100;
 
-    /** The longest wait of {@link Opcode#QUEUE_AWAIT}, which is not woken when a visibility timeout expires. */
+    /** The longest wait of {@link Opcode#QUEUE_AWAIT}. */
     public static final int MAX_WAIT_MILLIS = 1000;
 
     /** The view that an operation belongs to. */
@@ -93,7 +93,7 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
         SORTED_SET_POP_MIN(Structure.SORTED_SET, Access.READ_WRITE, 0),
         /** Removes and returns the last member. */
         SORTED_SET_POP_MAX(Structure.SORTED_SET, Access.READ_WRITE, 0),
-        /** Returns the number of messages. */
+        /** Returns the number of messages, including delayed ones. */
         QUEUE_SIZE(Structure.QUEUE, Access.READ, 0),
         /** Returns the number of delivered messages without an acknowledgement. */
         QUEUE_IN_FLIGHT(Structure.QUEUE, Access.READ, 0),
@@ -103,12 +103,26 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
         QUEUE_SEND(Structure.QUEUE, Access.WRITE, 0),
         /** Delivers messages. Parameters: count, visibility timeout. */
         QUEUE_RECEIVE(Structure.QUEUE, Access.READ_WRITE, 2),
-        /** Removes the messages whose deliveries are current, and returns their number. */
+        /**
+         * Removes the messages whose deliveries are current, and returns their number. Since cluster version 5, the
+         * result also has an element for each other delivery, whose number is its index.
+         */
         QUEUE_ACKNOWLEDGE(Structure.QUEUE, Access.WRITE, 0),
         /** Restarts the visibility timeout of the current deliveries, and returns their number. */
         QUEUE_EXTEND(Structure.QUEUE, Access.WRITE, 0),
         /** Ends the current deliveries early, and returns their number. */
-        QUEUE_RELEASE(Structure.QUEUE, Access.WRITE, 0);
+        QUEUE_RELEASE(Structure.QUEUE, Access.WRITE, 0),
+        /** Returns the number of messages that were sent or released with a delay, and are still waiting. */
+        QUEUE_DELAYED(Structure.QUEUE, Access.READ, 0),
+        /** Stores the values as messages. The number of each element is its delay. */
+        QUEUE_SEND_DELAYED(Structure.QUEUE, Access.WRITE, 0),
+        /** Ends the current deliveries, hides their messages, and returns their number. Parameter: delay. */
+        QUEUE_RELEASE_DELAYED(Structure.QUEUE, Access.WRITE, 1),
+        /**
+         * Moves the messages whose deliveries are current to another queue of the cache, and returns their number. The
+         * name of the first element is that queue's key, and the other elements are the deliveries.
+         */
+        QUEUE_DEAD_LETTER(Structure.QUEUE, Access.READ_WRITE, 0);
 
         private final Structure structure;
         private final Access access;

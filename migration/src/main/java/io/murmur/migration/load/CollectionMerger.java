@@ -56,7 +56,8 @@ final class CollectionMerger implements AutoCloseable {
             merged = Root.create(part.kind(), part.treeCount(), context);
             merged.setHeader(part.header());
         }
-        // The last part of a stream has the history of the whole stream.
+        // The last part of a stream has the history of the whole stream, and may have another tree.
+        merged.ensureTreeCount(part.treeCount());
         merged.setHeader(
                 part.kind() == TypedValue.Kind.STREAM
                         ? part.header()

@@ -172,7 +172,7 @@ final class DifferenceCommands {
     private void changeStream(StreamDifference difference) {
         EntryStream stream = difference.stream();
         Changes<StreamId, StreamEntry> entries = difference.entries();
-        require(entries.replaced().isEmpty());
+        require(entries.replaced().isEmpty() && !difference.hasDelayedChanges());
         for (StreamEntry entry : entries.added()) {
             add(
                     "XADD",
@@ -225,7 +225,7 @@ final class DifferenceCommands {
         stream.prefetch(claimed.stream().map(each -> each.item().id()).toList(), false);
         for (InGroup<PendingEntry> each : claimed) {
             PendingEntry entry = each.item();
-            require(!entry.isReleased());
+            require(!entry.isReleased() && !entry.isDelayed());
             require(stream.contains(entry.id()) || Collections.binarySearch(removedIds, entry.id()) >= 0);
             add(
                     "XCLAIM",

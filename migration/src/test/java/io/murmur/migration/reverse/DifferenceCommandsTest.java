@@ -13,6 +13,7 @@ import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.PendingEntry;
+import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
@@ -168,6 +169,16 @@ class DifferenceCommandsTest {
         assertThat(difference(key, first, change(Type.LIST, null, 300))).isNull();
         assertThat(difference(key, first, TypedValue.string(new byte[1]))).isNull();
         assertThat(difference(key, first, first)).isEmpty();
+    }
+
+    @Test
+    void replacesStreamWhoseDelayedEntriesHaveChanged() {
+        TypedValue before = change(Type.STREAM, null, 50);
+        EntryStream stream = EntryStream.of(cell(before), NOW, pages);
+        stream.delayed().addAll(List.of(new StreamEntry(new StreamId(NOW, 0), List.of(new byte[1], new byte[1]))));
+
+        assertThat(difference(new DatabaseKey(0, new byte[1]), before, pages.store(stream.encode())))
+                .isNull();
     }
 
     /** Computes a difference with only the pages that it requests. */

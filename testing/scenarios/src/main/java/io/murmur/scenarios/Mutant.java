@@ -99,6 +99,7 @@ import io.murmur.quorum.transaction.LockResolver;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
+import io.murmur.simulation.QueueWorkload;
 import io.murmur.simulation.SimulatedProcess;
 import io.murmur.storage.ReplicaStore;
 import java.io.IOException;
@@ -119,6 +120,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -1678,10 +1680,7 @@ enum Mutant {
     RENAME_KEEPS_OWNER("PageRulesTest#ownerRecordFollowsTheRoot") {
         @Override
         <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
-            return view -> function.run(Reflection.newProxy(TransactionView.class, (proxy, method, arguments) -> {
-                boolean isOwner = method.getName().equals("put") && SystemCache.is(((Key) arguments[0]).cache());
-                return isOwner ? null : method.invoke(view, arguments);
-            }));
+            return droppingWrites(function, key -> SystemCache.is(key.cache()));
         }
     },
 
@@ -2756,6 +2755,38 @@ enum Mutant {
         }
     },
 
+    /** A message that is sent with a delay is due immediately. */
+    IGNORE_SEND_DELAY(Scenario.QUEUES) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return replacing(request, ViewOperation.Opcode.QUEUE_SEND_DELAYED, ViewOperation.Opcode.QUEUE_SEND);
+        }
+    },
+
+    /** A message that is released with a delay returns after the visibility timeout instead. */
+    IGNORE_RELEASE_DELAY(Scenario.QUEUES) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return replacing(request, ViewOperation.Opcode.QUEUE_RELEASE_DELAYED, ViewOperation.Opcode.QUEUE_EXTEND);
+        }
+    },
+
+    /** A dead letter also stays in its queue. */
+    COPY_DEAD_LETTER(Scenario.QUEUES) {
+        @Override
+        <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
+            return droppingWrites(function, QueueWorkload.QUEUE::equals);
+        }
+    },
+
+    /** A dead letter leaves its queue, but does not reach the other. */
+    DROP_DEAD_LETTER(Scenario.QUEUES) {
+        @Override
+        <R> TransactionFunction<R> mutateTransaction(TransactionFunction<R> function) {
+            return droppingWrites(function, QueueWorkload.DEAD_LETTERS::equals);
+        }
+    },
+
     /** A replaced value loses its expiry time. */
     REPLACE_DROPS_TTL("TtlOperationsTest#updatedValueExpiresAtItsOriginalTime") {
         @Override
@@ -3205,6 +3236,22 @@ enum Mutant {
                 view.timeToLiveMillis(),
                 view.level(),
                 origin);
+    }
+
+    /** Changes the opcode of a view request to one without parameters. */
+    private static ClientRequest replacing(ClientRequest request, ViewOperation.Opcode from, ViewOperation.Opcode to) {
+        return request instanceof ClientRequest.View it && it.operation().type() == from
+                ? rewritten(it, ViewOperation.of(to, it.operation().elements()), it.origin())
+                : request;
+    }
+
+    private static <R> TransactionFunction<R> droppingWrites(
+            TransactionFunction<R> function, Predicate<Key> isDropped) {
+        return view -> function.run(Reflection.newProxy(
+                TransactionView.class,
+                (proxy, method, arguments) -> method.getName().equals("put") && isDropped.test((Key) arguments[0])
+                        ? null
+                        : method.invoke(view, arguments)));
     }
 
     /** Returns whether the calling method was called by {@code method}, through {@code depth} calls (1 is directly). */

@@ -71,6 +71,10 @@ final class SingleKeyClient {
                 ++lastId, 0, deadline(), KEY, operation, ClientRequest.TTL_NONE, Consistency.SERIAL, origin);
     }
 
+    long nowNanos() {
+        return nodes.world().nowNanos();
+    }
+
     void advance(Duration duration) {
         nodes.world().run(duration);
     }

@@ -88,8 +88,9 @@ class ViewRulesTest {
         assertRedelivered(client, messages.get(1));
 
         for (Opcode type : List.of(Opcode.QUEUE_EXTEND, Opcode.QUEUE_RELEASE, Opcode.QUEUE_ACKNOWLEDGE)) {
-            assertThat(run(client, ViewOperation.of(type, messages.subList(1, 3))))
-                    .isEqualTo(Elements.of(0));
+            assertThat(run(client, ViewOperation.of(type, messages.subList(1, 3)))
+                            .number())
+                    .isZero();
         }
         assertThat(run(client, ViewOperation.of(Opcode.QUEUE_ACKNOWLEDGE, messages))
                         .number())
@@ -136,6 +137,30 @@ class ViewRulesTest {
 
         assertThat(List.of(client.nextResult(), client.nextResult())).contains(Elements.of(1));
         assertThat(client.nextResult()).isEqualTo(Elements.of(0));
+    }
+
+    @Test
+    void waiterIsWokenWhenADelayOrAVisibilityTimeoutEnds() {
+        SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+        ViewOperation await = ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), 700, 400);
+        run(
+                client,
+                ViewOperation.of(Opcode.QUEUE_SEND_DELAYED, List.of(new ViewElement(new byte[0], new byte[1], 400))));
+        assertThat(millisUntilAvailable(client, await)).isBetween(300L, 450L);
+
+        run(client, RECEIVE);
+        assertThat(millisUntilAvailable(client, await)).isBetween(300L, 450L);
+
+        List<ViewElement> again = run(client, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 1, 1))
+                .elements();
+        run(client, ViewOperation.of(Opcode.QUEUE_RELEASE_DELAYED, again, 600));
+        assertThat(millisUntilAvailable(client, await)).isBetween(500L, 650L);
+    }
+
+    private static long millisUntilAvailable(SingleKeyClient client, ViewOperation await) {
+        long startNanos = client.nowNanos();
+        assertThat(run(client, await)).isEqualTo(Elements.of(1));
+        return (client.nowNanos() - startNanos) / 1_000_000;
     }
 
     @Test

@@ -20,43 +20,72 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Producers and workers that share a queue view, and retry their requests. Workers abandon and release messages, and
- * acknowledge them late. After the faults end, the queue is drained.
+ * Producers and workers that share a queue view, and retry their requests. Some messages are sent or released with a
+ * delay. Workers abandon messages, acknowledge them late, and move them to a dead-letter queue after two deliveries.
+ * After the faults end, both queues are drained.
  *
- * <p>Each message must be stored once, and must stay in the queue until its latest delivery is acknowledged.
+ * <p>Each message must be stored once, must not be delivered before its delay has passed, and must either be
+ * acknowledged in its latest delivery or become exactly one dead letter.
  */
 public final class QueueWorkload extends AbstractWorkload {
-    private static final Key QUEUE = Key.of(ClusterScenario.CACHE.name(), "queue");
+
+    public static final Key QUEUE = Key.of(ClusterScenario.CACHE.name(), "queue");
+    public static final Key DEAD_LETTERS = Key.of(ClusterScenario.CACHE.name(), "dead-letters");
     private static final long SECOND = 1_000_000_000;
     private static final int CLIENTS = 3;
     private static final int VISIBILITY_MILLIS = 700;
+    private static final int MAX_DELIVERIES = 2;
 
     /** All messages. A body starts with the index of its message. */
     private final List<Job> jobs = new ArrayList<>();
 
     private long endNanos;
 
+    /** A delivery of a message with its count, or the earliest allowed one after a count. */
+    private record Delivery(long count, long nanos) {}
+
     /** The observations about one message. */
     private static final class Job {
         private final Set<ByteBuffer> ids = new HashSet<>();
-        private final List<Long> deliveries = new ArrayList<>();
+        private final Set<ByteBuffer> deadLetterIds = new HashSet<>();
+        private final List<Delivery> deliveries = new ArrayList<>();
+        private final List<Delivery> delays = new ArrayList<>();
         private final List<Long> acknowledged = new ArrayList<>();
+        private boolean isStored;
         private boolean hasUnknownAcknowledgement;
 
         @Nullable
         String brokenRule() {
+            List<Long> counts = deliveries.stream().map(Delivery::count).toList();
             if (ids.size() > 1) {
                 return "a message is stored once";
             }
-            if (Set.copyOf(deliveries).size() < deliveries.size()) {
+            if (Set.copyOf(counts).size() < counts.size()) {
                 return "each delivery has its own count";
             }
-            if (acknowledged.isEmpty()) {
-                return ids.isEmpty() || hasUnknownAcknowledgement ? null : "a message stays until it is acknowledged";
+            if (deliveries.stream().anyMatch(this::isEarly)) {
+                return "a message is not delivered before its delay has passed";
             }
-            return acknowledged.equals(List.of(Collections.max(deliveries)))
-                    ? null
-                    : "only the last delivery is acknowledged";
+            if (acknowledged.size() + deadLetterIds.size() > 1) {
+                return "a message is acknowledged or dead-lettered only once";
+            }
+            if (acknowledged.isEmpty()) {
+                boolean isLost = isStored && deadLetterIds.isEmpty() && !hasUnknownAcknowledgement;
+                return isLost ? "a message stays until it is acknowledged" : null;
+            }
+            return acknowledged.contains(Collections.max(counts)) ? null : "only the last delivery is acknowledged";
+        }
+
+        /** Allows for the difference between the clocks of two coordinators. */
+        private boolean isEarly(Delivery delivery) {
+            long latestNanos = delivery.nanos + ClusterScenario.MAX_CLOCK_DRIFT.toNanos();
+            return delays.stream().anyMatch(delay -> delivery.count > delay.count && latestNanos < delay.nanos);
+        }
+
+        @Override
+        public String toString() {
+            return "deliveries " + deliveries + ", delays " + delays + ", acknowledged " + acknowledged
+                    + ", dead letters " + deadLetterIds.size();
         }
     }
 
@@ -76,7 +105,8 @@ public final class QueueWorkload extends AbstractWorkload {
 
     /** Receives messages, in half of the cases after waiting for one. */
     private void work(RetryingClient client) {
-        Runnable receive = () -> receive(client, 2, messages -> messages.forEach(message -> process(client, message)));
+        Runnable receive =
+                () -> receive(client, QUEUE, 2, messages -> messages.forEach(message -> process(client, message)));
         if (random.nextBoolean()) {
             receive.run();
         } else {
@@ -105,31 +135,72 @@ public final class QueueWorkload extends AbstractWorkload {
                 .array();
         Job job = new Job();
         jobs.add(job);
+        long delayMillis = random.nextBoolean() ? 0 : randomDelayMillis();
+        job.delays.add(new Delivery(0, world.nowNanos() + delayMillis * 1_000_000));
+        Opcode type = delayMillis == 0 ? Opcode.QUEUE_SEND : Opcode.QUEUE_SEND_DELAYED;
         call(
                 client,
-                ViewOperation.of(Opcode.QUEUE_SEND, List.of(new ViewElement(new byte[0], body, 0))),
-                result -> result.ifPresent(sent ->
-                        job.ids.add(ByteBuffer.wrap(sent.elements().getFirst().name()))));
+                ViewOperation.of(type, List.of(new ViewElement(new byte[0], body, delayMillis))),
+                result -> result.ifPresent(sent -> {
+                    job.isStored = true;
+                    sent.elements().forEach(id -> job.ids.add(ByteBuffer.wrap(id.name())));
+                }));
     }
 
-    private void receive(RetryingClient client, int count, Consumer<List<ViewElement>> callback) {
-        call(client, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), count, VISIBILITY_MILLIS), result -> {
+    private long randomDelayMillis() {
+        return random.nextLong(1, 3000);
+    }
+
+    private void receive(RetryingClient client, Key queue, int count, Consumer<List<ViewElement>> callback) {
+        call(client, queue, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), count, VISIBILITY_MILLIS), result -> {
             List<ViewElement> messages = result.map(Elements::elements).orElse(List.of());
             for (ViewElement message : messages) {
-                world.count(message.number() == 1 ? "first deliveries" : "redeliveries");
-                jobOf(message).ids.add(ByteBuffer.wrap(message.name()));
-                jobOf(message).deliveries.add(message.number());
+                Job job = jobOf(message);
+                job.isStored = true;
+                if (queue.equals(DEAD_LETTERS)) {
+                    world.count("dead letters");
+                    job.deadLetterIds.add(ByteBuffer.wrap(message.name()));
+                } else {
+                    world.count(message.number() == 1 ? "first deliveries" : "redeliveries");
+                    job.ids.add(ByteBuffer.wrap(message.name()));
+                    job.deliveries.add(new Delivery(message.number(), world.nowNanos()));
+                }
             }
             callback.accept(messages);
         });
     }
 
     private void process(RetryingClient client, ViewElement message) {
+        if (message.number() > MAX_DELIVERIES) {
+            // A late move competes with the next worker's, and an explicit one with this worker's acknowledgement.
+            later(client, () -> deadLetter(client, message));
+            if (random.nextInt(4) == 0) {
+                later(client, () -> acknowledge(client, message));
+            }
+            return;
+        }
         switch (random.nextInt(8)) {
             case 0 -> call(client, ViewOperation.of(Opcode.QUEUE_RELEASE, List.of(message)), ignored -> {});
             case 1 -> call(client, ViewOperation.of(Opcode.QUEUE_EXTEND, List.of(message)), ignored -> {});
+            case 2, 3 -> releaseWithDelay(client, message);
             default -> later(client, () -> acknowledge(client, message));
         }
+    }
+
+    private void releaseWithDelay(RetryingClient client, ViewElement message) {
+        long delayMillis = randomDelayMillis();
+        Delivery next = new Delivery(message.number(), world.nowNanos() + delayMillis * 1_000_000);
+        call(client, ViewOperation.of(Opcode.QUEUE_RELEASE_DELAYED, List.of(message), delayMillis), result -> {
+            if (result.isPresent() && result.get().number() > 0) {
+                world.count("delayed releases");
+                jobOf(message).delays.add(next);
+            }
+        });
+    }
+
+    private void deadLetter(RetryingClient client, ViewElement message) {
+        List<ViewElement> elements = List.of(ViewElement.named(DEAD_LETTERS.bytes()), message);
+        call(client, ViewOperation.of(Opcode.QUEUE_DEAD_LETTER, elements), ignored -> {});
     }
 
     private void acknowledge(RetryingClient client, ViewElement message) {
@@ -148,15 +219,20 @@ public final class QueueWorkload extends AbstractWorkload {
         return jobs.get(ByteBuffer.wrap(Objects.requireNonNull(message.value())).getInt());
     }
 
-    /** Runs an operation. The callback receives no result if the operation has failed. */
     private void call(RetryingClient client, ViewOperation operation, Consumer<Optional<Elements>> callback) {
+        call(client, QUEUE, operation, callback);
+    }
+
+    /** Runs an operation. The callback receives no result if the operation has failed. */
+    private void call(
+            RetryingClient client, Key queue, ViewOperation operation, Consumer<Optional<Elements>> callback) {
         running++;
         client.call(
                 (id, deadline, origin) -> new ClientRequest.View(
                         id,
                         world.ringEpoch(),
                         deadline,
-                        QUEUE,
+                        queue,
                         operation,
                         ClientRequest.TTL_NONE,
                         Consistency.SERIAL,
@@ -172,18 +248,25 @@ public final class QueueWorkload extends AbstractWorkload {
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
         endNanos = world.nowNanos() + 20 * SECOND;
-        drain(new RetryingClient(world, 0, () -> coordinators.getFirst()));
+        drain(new RetryingClient(world, 0, () -> coordinators.getFirst()), QUEUE);
     }
 
-    private void drain(RetryingClient client) {
-        call(client, ViewOperation.of(Opcode.QUEUE_SIZE, List.of()), size -> {
+    /** Empties the queue, and then the dead-letter queue. */
+    private void drain(RetryingClient client, Key queue) {
+        call(client, queue, ViewOperation.of(Opcode.QUEUE_SIZE, List.of()), size -> {
             if (world.nowNanos() > endNanos) {
                 world.violation(new Violation("after faults end, the queue can be drained", "size: " + size));
             } else if (size.isEmpty() || size.get().number() > 0) {
-                receive(client, 10, messages -> {
-                    messages.forEach(message -> acknowledge(client, message));
-                    later(client, () -> drain(client));
+                receive(client, queue, 10, messages -> {
+                    if (queue.equals(QUEUE)) {
+                        messages.forEach(message -> acknowledge(client, message));
+                    } else {
+                        call(client, queue, ViewOperation.of(Opcode.QUEUE_ACKNOWLEDGE, messages), ignored -> {});
+                    }
+                    later(client, () -> drain(client, queue));
                 });
+            } else if (queue.equals(QUEUE)) {
+                drain(client, DEAD_LETTERS);
             }
         });
     }
@@ -194,10 +277,7 @@ public final class QueueWorkload extends AbstractWorkload {
         for (Job job : jobs) {
             String rule = job.brokenRule();
             if (rule != null) {
-                violations.add(new Violation(
-                        rule,
-                        "message " + jobs.indexOf(job) + ": deliveries " + job.deliveries + ", acknowledged "
-                                + job.acknowledged));
+                violations.add(new Violation(rule, "message " + jobs.indexOf(job) + ": " + job));
             }
         }
         return violations;

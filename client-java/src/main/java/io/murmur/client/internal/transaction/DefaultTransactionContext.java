@@ -163,8 +163,8 @@ final class DefaultTransactionContext implements TransactionContext {
     }
 
     @Override
-    public <E> void send(QueueView<E> queue, E body) {
-        redirect(queue, this::write).sendAll(List.of(Objects.requireNonNull(body, "body")));
+    public <E> void send(QueueView<E> queue, E body, Duration delay) {
+        redirect(queue, this::write).send(body, delay);
     }
 
     @Override

@@ -10,6 +10,8 @@ import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -19,7 +21,9 @@ import io.murmur.protocol.wire.MessageCodec;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,13 +110,34 @@ public final class ViewRequests {
             return transaction.apply(
                     new ClientRequest.View(0, 0, 0, key, operation, readOptions.wireTtl(), null, null));
         }
+        return observe(type, () -> executeUnobserved(type, elements, parameters));
+    }
+
+    /** Returns whether a {@link CallCombiner} may be used. Older nodes do not report each call's outcome. */
+    boolean canCombine() {
+        Ring ring = requests.router().ring();
+        return transaction == null && ring != null && ring.version() >= ClusterVersion.V5;
+    }
+
+    /** Runs a blocking action, and reports it to the request observer as one operation. */
+    <T> T observe(Opcode type, Supplier<T> action) {
         requests.router().checkBlockingAllowed();
-        return Futures.await(requests.submit(
-                type.name().toLowerCase(Locale.ROOT),
-                () -> call(
-                        ViewOperation.of(type, checkSize(elements), parameters),
-                        type.isWrite() ? writeOptions : readOptions),
-                (result, trace) -> (Elements) result));
+        CompletableFuture<T> observed = requests.router()
+                .observed(type.name().toLowerCase(Locale.ROOT), key.cache(), new CompletableFuture<>());
+        try {
+            T result = action.get();
+            observed.complete(result);
+            return result;
+        } catch (RuntimeException | Error e) {
+            observed.completeExceptionally(e);
+            throw e;
+        }
+    }
+
+    /** Like {@link #execute}, within an action of {@link #observe}. */
+    Elements executeUnobserved(Opcode type, List<ViewElement> elements, long... parameters) {
+        ViewOperation operation = ViewOperation.of(type, checkSize(elements), parameters);
+        return (Elements) Futures.await(requests.send(call(operation, type.isWrite() ? writeOptions : readOptions)));
     }
 
     /** Waits briefly, and returns whether the queue may have a message. Does not notify the request observer. */

@@ -2,6 +2,7 @@ package io.murmur.datatypes.operation;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.model.DataType;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
@@ -22,6 +23,13 @@ record Arguments(ViewOperation operation) {
             case SORTED_SET -> DataType.SORTED_SET;
             case QUEUE -> DataType.STREAM;
         };
+    }
+
+    /** Rejects an operation that needs a newer cluster version. */
+    void requireSupport(int clusterVersion) {
+        if (clusterVersion < type().sinceVersion()) {
+            throw new InvalidOperationException(ClusterVersion.notFinalized(type().toString(), type().sinceVersion()));
+        }
     }
 
     List<ViewElement> elements() {

@@ -3,13 +3,15 @@ package io.murmur.datatypes.operation;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
+import io.murmur.datatypes.stream.DelayedEntries;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -21,46 +23,57 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one operation of a queue view to a stream. A message in flight is a pending entry of one consumer group, and
- * its delivery count identifies the current delivery. All Java clients share three consumer names, which record the
- * state of a delivery.
+ * its delivery count identifies the current delivery. All Java clients share a few consumer names, which record the
+ * state of a delivery. A message that is sent with a delay waits in the stream's {@link DelayedEntries}.
  */
 final class QueueOperations {
+
     private static final byte[] GROUP = "workers".getBytes(US_ASCII);
     private static final byte[] BODY = "body".getBytes(US_ASCII);
     private static final byte[] RECEIVED = "java".getBytes(US_ASCII);
     private static final byte[] EXTENDED = "java-extended".getBytes(US_ASCII);
     private static final byte[] RELEASED = "java-released".getBytes(US_ASCII);
-
-    /** The size at which a batch of messages ends, so that replicas can keep it for retries. */
-    private static final int BATCH_BYTES = 1 << 20;
+    private static final byte[] NO_NAME = {};
 
     private final EntryStream stream;
     private final Arguments arguments;
     private final long arrivalMillis;
     private final long nowMillis;
+    private final boolean hasTimeIndex;
     private @Nullable ConsumerGroup group;
 
-    QueueOperations(EntryStream stream, Arguments arguments, long arrivalMillis, long nowMillis) {
+    /**
+     * Prepares an operation. IDs and due times depend on {@code arrivalMillis}, because the pages of a large batch are
+     * stored ahead, and the next run must produce the same ones.
+     */
+    QueueOperations(EntryStream stream, Arguments arguments, long arrivalMillis, long nowMillis, int clusterVersion) {
         this.stream = stream;
         this.arguments = arguments;
         this.arrivalMillis = arrivalMillis;
         this.nowMillis = nowMillis;
+        this.hasTimeIndex = clusterVersion >= ClusterVersion.V5;
         this.group = stream.group(GROUP);
     }
 
     Elements apply() {
         return switch (arguments.type()) {
-            case QUEUE_SIZE -> Elements.of(stream.length());
-            case QUEUE_IN_FLIGHT -> Elements.of(group == null ? 0 : group.pendingCount());
-            case QUEUE_AWAIT -> Elements.of(availableCount());
+            case QUEUE_SIZE -> Elements.of(stream.length() + stream.delayed().size());
+            case QUEUE_IN_FLIGHT -> Elements.of(group == null ? 0 : group.pendingCount() - group.delayedCount());
+            case QUEUE_DELAYED -> Elements.of(stream.delayed().size() + (group == null ? 0 : group.delayedCount()));
+            case QUEUE_AWAIT -> Elements.of(availableCount(), List.of(numbered(nextAvailableMillis())));
             case QUEUE_SEND ->
                 Elements.of(arguments.elements().stream().map(this::send).toList());
+            case QUEUE_SEND_DELAYED -> sendDelayed();
             case QUEUE_RECEIVE -> Elements.of(stream.exists() ? receive() : List.of());
             case QUEUE_ACKNOWLEDGE -> forCurrentDeliveries(this::acknowledge);
             case QUEUE_EXTEND -> forCurrentDeliveries(delivery -> reassign(delivery, EXTENDED, nowMillis));
             // The delivery time 0 also lets Redis consumers claim the message immediately.
             case QUEUE_RELEASE -> forCurrentDeliveries(delivery -> reassign(delivery, RELEASED, 0));
-            default -> throw new IllegalArgumentException("not a queue operation: " + arguments.type());
+            case QUEUE_RELEASE_DELAYED -> {
+                long dueMillis = dueMillis(arguments.parameter(0));
+                yield forCurrentDeliveries(delivery -> ensureGroup().delay(delivery, dueMillis));
+            }
+            default -> throw new InvalidOperationException(arguments.type() + " cannot run on a single queue");
         };
     }
 
@@ -71,65 +84,145 @@ final class QueueOperations {
         return group;
     }
 
+    // ---- sending
+
     private ViewElement send(ViewElement message) {
-        if (stream.lastId().equals(StreamId.MAX)) {
+        return ViewElement.named(append(fieldsOf(message)).bytes());
+    }
+
+    /** Appends a message, and returns its ID. */
+    StreamId append(List<byte[]> fields) {
+        prepareToSend();
+        StreamId id = stream.nextId(arrivalMillis);
+        stream.add(id, fields);
+        return id;
+    }
+
+    private Elements sendDelayed() {
+        long sequence = stream.delayed().nextSequence();
+        List<StreamEntry> entries = new ArrayList<>();
+        for (ViewElement message : arguments.elements()) {
+            entries.add(new StreamEntry(new StreamId(dueMillis(message.number()), sequence++), fieldsOf(message)));
+        }
+        if (!entries.isEmpty()) {
+            prepareToSend();
+            stream.delayed().addAll(entries);
+        }
+        return Elements.of(entries.size());
+    }
+
+    private void prepareToSend() {
+        if (stream.isOutOfIds()) {
             throw new InvalidOperationException("the stream has used its last possible ID; use another key");
         }
         ensureGroup();
-        // The pages of a large batch are stored ahead, so the next run must produce the same IDs.
-        StreamId id = stream.nextId(arrivalMillis);
-        stream.add(id, List.of(BODY, Arguments.valueOf(message)));
-        return ViewElement.named(id.bytes());
     }
 
-    /** Returns the number of messages that can be received. Counts at most one redelivery. */
+    /** Adds a millisecond, because a part of the arrival's millisecond had already passed. */
+    private long dueMillis(long delayMillis) {
+        if (delayMillis < 0 || delayMillis > CacheSettings.MAX_TIME_TO_LIVE.toMillis()) {
+            throw new InvalidOperationException("a delay must be from 0 to 36,525 days, not " + delayMillis + " ms");
+        }
+        return arrivalMillis + delayMillis + 1;
+    }
+
+    private static List<byte[]> fieldsOf(ViewElement message) {
+        return List.of(BODY, Arguments.valueOf(message));
+    }
+
+    // ---- receiving
+
+    /** Returns the number of messages that can be received. May count only one of several redeliveries. */
     private long availableCount() {
-        return group == null
-                ? stream.length()
-                : group.undeliveredCount() + redeliverable(group, 1).size();
+        long due = stream.delayed().dueCount(nowMillis);
+        if (group == null) {
+            return due + stream.length();
+        }
+        // An incomplete index may hide a redelivery, and the next receive extends it.
+        boolean mayRedeliver = (hasTimeIndex && !group.isIndexedByTime())
+                || !redeliverable(group, 1).isEmpty();
+        return due + group.undeliveredCount() + (mayRedeliver ? 1 : 0);
+    }
+
+    /** Returns the time at which a message becomes available without a write, or {@link Long#MAX_VALUE}. */
+    private long nextAvailableMillis() {
+        return Math.min(
+                stream.delayed().nextDueMillis(nowMillis),
+                group == null ? Long.MAX_VALUE : group.nextIdleMillis(visibilityMillis(), nowMillis));
+    }
+
+    /** Limits the timeout to decades, so that the delivery time of a released message counts as timed out. */
+    private long visibilityMillis() {
+        return Math.min(arguments.parameter(1, 1, Long.MAX_VALUE), nowMillis / 2);
     }
 
     private List<ViewElement> receive() {
-        long count = arguments.parameter(0, 1, ViewOperation.MAX_RECEIVED);
+        int count = arguments.count();
         ConsumerGroup workers = ensureGroup();
-        Iterator<PendingEntry> due = redeliverable(workers, count).iterator();
+        if (hasTimeIndex) {
+            workers.indexByTime();
+        }
+        stream.delayed().appendDue(count, nowMillis);
+        List<StreamId> redeliverable = redeliverable(workers, count);
+        List<StreamEntry> batch = candidates(workers, redeliverable, count);
+        int firstNew = Math.min(batch.size(), redeliverable.size());
+
         List<ViewElement> messages = new ArrayList<>();
-        while (messages.size() < count && ViewElement.totalBytes(messages) < BATCH_BYTES) {
-            if (due.hasNext()) {
-                redeliver(workers, due.next()).ifPresent(messages::add);
-            } else if (workers.hasUndelivered()) {
-                StreamId id = workers.deliver(RECEIVED, 1, true, nowMillis).getFirst();
-                messages.add(message(Objects.requireNonNull(stream.get(id)), 1));
-            } else {
-                break;
-            }
+        workers.prefetch(redeliverable.subList(0, firstNew), RECEIVED);
+        batch.subList(0, firstNew).forEach(entry -> redeliver(workers, entry).ifPresent(messages::add));
+        int newCount = Math.min(batch.size() - firstNew, count - messages.size());
+        if (newCount > 0) {
+            workers.deliver(RECEIVED, newCount, true, nowMillis);
+            batch.subList(firstNew, firstNew + newCount).forEach(entry -> messages.add(message(entry, 1)));
         }
         return messages;
     }
 
+    /** Reads one batch from the pending entries and the next {@code count} new ones. A deleted entry has no fields. */
+    private List<StreamEntry> candidates(ConsumerGroup workers, List<StreamId> pending, int count) {
+        long first = stream.countUpTo(workers.lastDelivered());
+        return stream.readBatch(pending.size() + Math.min(count, stream.length() - first), length -> {
+            List<StreamId> ids = pending.subList(0, (int) Math.min(length, pending.size()));
+            stream.prefetch(ids, true);
+            List<StreamEntry> entries = new ArrayList<>();
+            ids.forEach(id -> entries.add(Objects.requireNonNullElse(stream.get(id), new StreamEntry(id, List.of()))));
+            entries.addAll(stream.range(first, first + length - ids.size()));
+            return entries;
+        });
+    }
+
     /** Delivers a message again, or forgets it if a Redis client has deleted its entry. */
-    private Optional<ViewElement> redeliver(ConsumerGroup workers, PendingEntry previous) {
-        StreamEntry entry = stream.get(previous.id());
-        if (entry == null) {
-            workers.acknowledge(previous.id());
+    private Optional<ViewElement> redeliver(ConsumerGroup workers, StreamEntry entry) {
+        if (entry.fields().isEmpty()) {
+            workers.acknowledge(entry.id());
             return Optional.empty();
         }
         // XNACK can lower the count to 0, but only a first delivery may have the count 1.
-        long deliveryCount = Math.max(2, previous.nextDeliveryCount());
+        long deliveryCount =
+                Math.max(2, Objects.requireNonNull(workers.pending(entry.id())).nextDeliveryCount());
         workers.assign(new PendingEntry(entry.id(), RECEIVED, nowMillis, deliveryCount));
         return Optional.of(message(entry, deliveryCount));
     }
 
-    /** Returns the released deliveries, followed by those that have timed out. */
-    private List<PendingEntry> redeliverable(ConsumerGroup workers, long limit) {
-        long visibilityMillis = arguments.parameter(1, 1, Long.MAX_VALUE);
+    /** Returns the first pending messages that are due, are released or have timed out. */
+    private List<StreamId> redeliverable(ConsumerGroup workers, long limit) {
+        if (!hasTimeIndex) {
+            return scanPending(workers, limit).stream().map(PendingEntry::id).toList();
+        }
+        long count = Math.min(limit, workers.idleCount(visibilityMillis(), nowMillis));
+        return count == 0 ? List.of() : workers.longestIdle(count, nowMillis);
+    }
+
+    /** Implements {@link #redeliverable} for cluster version 4. May read every message in flight. */
+    private List<PendingEntry> scanPending(ConsumerGroup workers, long limit) {
+        long visibilityMillis = visibilityMillis();
         List<PendingEntry> due = new ArrayList<>(workers.pending(StreamId.MIN, StreamId.MAX, limit, RELEASED));
         due.addAll(workers.released(limit - due.size()));
         Iterator<PendingEntry> pending = workers.pending(StreamId.MIN, StreamId.MAX, null);
         while (due.size() < limit && pending.hasNext()) {
             PendingEntry delivery = pending.next();
             boolean isReleased = delivery.isReleased() || isOwnedBy(delivery, RELEASED);
-            if (nowMillis - delivery.deliveredMillis() >= visibilityMillis && !isReleased) {
+            if (delivery.isIdle(visibilityMillis, nowMillis) && !isReleased) {
                 due.add(delivery);
             } else if (delivery.deliveryCount() == 1 && isOwnedBy(delivery, RECEIVED)) {
                 // First deliveries happen in the order of the IDs, so all later entries were delivered more recently.
@@ -139,26 +232,48 @@ final class QueueOperations {
         return due;
     }
 
-    /** Runs an action for each given delivery that is not stale, and returns their number. */
-    private Elements forCurrentDeliveries(Consumer<PendingEntry> action) {
-        ConsumerGroup workers = group;
-        if (workers == null) {
-            return Elements.of(0);
-        }
-        List<StreamId> ids =
-                arguments.elements().stream().map(QueueOperations::idOf).toList();
-        workers.prefetch(ids, null);
-        stream.prefetch(ids, false);
-        return Arguments.countSuccesses(arguments.elements(), receipt -> {
-            PendingEntry delivery = workers.pending(idOf(receipt));
-            if (delivery == null
-                    || delivery.deliveryCount() != receipt.number()
-                    || !(isOwnedBy(delivery, RECEIVED) || isOwnedBy(delivery, EXTENDED))) {
-                return false;
+    // ---- ending a delivery
+
+    /** Acknowledges the current ones of some deliveries, and appends their entries to another queue. */
+    Elements moveTo(QueueOperations target, List<ViewElement> receipts) {
+        stream.prefetch(receipts.stream().map(QueueOperations::idOf).toList(), true);
+        return forCurrentDeliveries(receipts, delivery -> {
+            StreamEntry entry = stream.get(delivery.id());
+            acknowledge(delivery);
+            if (entry != null) {
+                target.append(entry.fields());
             }
-            action.accept(delivery);
-            return true;
         });
+    }
+
+    private Elements forCurrentDeliveries(Consumer<PendingEntry> action) {
+        return forCurrentDeliveries(arguments.elements(), action);
+    }
+
+    /** Runs an action for each delivery that is not stale. Returns their number, and the indexes of the others. */
+    private Elements forCurrentDeliveries(List<ViewElement> receipts, Consumer<PendingEntry> action) {
+        List<StreamId> ids = receipts.stream().map(QueueOperations::idOf).toList();
+        ConsumerGroup workers = group;
+        if (workers != null) {
+            workers.prefetch(ids, null);
+            stream.prefetch(ids, false);
+        }
+        List<ViewElement> stale = new ArrayList<>();
+        for (int index = 0; index < ids.size(); index++) {
+            PendingEntry delivery = workers == null ? null : workers.pending(ids.get(index));
+            if (delivery != null
+                    && delivery.deliveryCount() == receipts.get(index).number()
+                    && (isOwnedBy(delivery, RECEIVED) || isOwnedBy(delivery, EXTENDED))) {
+                action.accept(delivery);
+            } else {
+                stale.add(numbered(index));
+            }
+        }
+        return Elements.of(ids.size() - stale.size(), stale);
+    }
+
+    private static ViewElement numbered(long number) {
+        return new ViewElement(NO_NAME, null, number);
     }
 
     private void acknowledge(PendingEntry delivery) {

@@ -14,11 +14,15 @@ import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +47,9 @@ public final class ViewCoordinator {
     /** The polls that have announced a message which no client has come to receive yet. */
     private final ListMultimap<Key, MessagePoll> announced = ArrayListMultimap.create();
 
+    /** The time at which the first poll of a key is woken, because a delay or a visibility timeout ends. */
+    private final Map<Key, Long> wakeUpMillis = new HashMap<>();
+
     public ViewCoordinator(
             Loop loop, Clock clock, QuorumSettings settings, PageStore store, KeyWaiters waiters, Reader reader) {
         this.loop = loop;
@@ -63,6 +70,8 @@ public final class ViewCoordinator {
         Failure rejection = rejection(request);
         if (rejection != null) {
             reply.accept(new ClientReply.Failed(rejection));
+        } else if (operation.type() == Opcode.QUEUE_DEAD_LETTER) {
+            moveDeadLetters(request, sinceNanos, reply);
         } else if (operation.type().isWrite()) {
             update(request, sinceNanos, reply);
         } else if (operation.type() == Opcode.QUEUE_AWAIT) {
@@ -95,6 +104,41 @@ public final class ViewCoordinator {
                         announced.get(request.key()).getFirst().endAnnouncement();
                     }
                 });
+    }
+
+    private void moveDeadLetters(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
+        Key source = request.key();
+        List<ViewElement> elements = request.operation().elements();
+        if (elements.isEmpty()
+                || elements.getFirst().name().length > settings.limits().maxKeyBytes()
+                || Arrays.equals(elements.getFirst().name(), source.bytes())) {
+            reply.accept(new ClientReply.Failed(
+                    new Failure.BadRequest("a dead-letter queue needs a key of its own, within limits.max-key-bytes")));
+            return;
+        }
+        Key target = new Key(source.cache(), elements.getFirst().name());
+        AtomicExecutor pages = store.newOperation(loop);
+        pages.transact(
+                List.of(source, target),
+                Objects.requireNonNull(request.level()),
+                sinceNanos,
+                request.deadlineNanos(),
+                new DeadLetterMove(source, target, new Arguments(request.operation()), pages, clock.wallMillis()),
+                outcome -> reply.accept(resultOf(outcome)));
+    }
+
+    /** Wakes the first poll of a key at a time, unless all current polls end before, or it is woken earlier anyway. */
+    private void wakeAt(Key key, long wallMillis) {
+        long waitMillis = wallMillis - clock.wallMillis();
+        if (waitMillis <= ViewOperation.MAX_WAIT_MILLIS
+                && wallMillis < wakeUpMillis.getOrDefault(key, Long.MAX_VALUE)) {
+            wakeUpMillis.put(key, wallMillis);
+            loop.timers().after(Duration.ofMillis(waitMillis), () -> {
+                if (wakeUpMillis.remove(key, wallMillis)) {
+                    waiters.wake(key);
+                }
+            });
+        }
     }
 
     private void read(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
@@ -169,6 +213,8 @@ public final class ViewCoordinator {
                 announced.put(request.key(), this);
                 loop.timers().after(ANNOUNCEMENT_TIMEOUT, this::endAnnouncement);
                 complete(Elements.of(1));
+            } else {
+                available.elements().forEach(next -> wakeAt(request.key(), next.number()));
             }
         }
 

@@ -67,6 +67,7 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
     public Update<Result> apply(Cell.@Nullable Live stored, long nowMillis) {
         Cell.Live current = stored == null || stored.value().isPlaceholder() ? null : stored;
         try {
+            arguments.requireSupport(pages.clusterVersion());
             return switch (arguments.type().structure()) {
                 case MAP -> run(current, nowMillis, HashFields::of, MapOperations::apply);
                 case SET -> run(current, nowMillis, MemberSet::of, SetOperations::apply);
@@ -76,7 +77,9 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
                             current,
                             nowMillis,
                             EntryStream::of,
-                            (stream, given) -> new QueueOperations(stream, given, arrivalMillis, nowMillis).apply());
+                            (stream, given) -> new QueueOperations(
+                                            stream, given, arrivalMillis, nowMillis, pages.clusterVersion())
+                                    .apply());
             };
         } catch (WrongTypeException e) {
             return rejected(arguments

@@ -90,6 +90,11 @@ public final class DetachedPages {
         }
 
         @Override
+        public int clusterVersion() {
+            return current.clusterVersion();
+        }
+
+        @Override
         public void beforeSlowWork() {
             current.beforeSlowWork();
         }

@@ -1,9 +1,11 @@
 package io.murmur.datatypes.stream;
 
+import com.google.common.math.LongMath;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -34,6 +36,17 @@ public final class ConsumerGroup {
     public static final String RELEASED = "murmur:released";
 
     private static final byte[] RELEASED_NAME = RELEASED.getBytes(StandardCharsets.US_ASCII);
+
+    /**
+     * The name of the consumer that owns the {@linkplain #delay delayed} entries. Their delivery time is the time at
+     * which they are due. A dump also has a group of this name, for the stream's {@link DelayedEntries}.
+     */
+    public static final String DELAYED = "murmur:delayed";
+
+    private static final byte[] DELAYED_NAME = DELAYED.getBytes(StandardCharsets.US_ASCII);
+
+    /** Is set in the index's times of delayed entries, which therefore follow all others. */
+    private static final long DELAYED_FLAG = Long.MIN_VALUE;
 
     /** Limits the work of one call of {@link #indexByTime}. */
     static final int MAX_INDEXED_AT_ONCE = 10_000;
@@ -337,6 +350,23 @@ public final class ConsumerGroup {
         return pendingCount(RELEASED_NAME);
     }
 
+    // ---- delayed entries
+
+    /** Returns whether a name is {@link #DELAYED}. */
+    public static boolean isDelayed(byte[] name) {
+        return Arrays.equals(name, DELAYED_NAME);
+    }
+
+    /** Lets any consumer claim a pending entry from a time on, and none before, whatever its minimum idle time. */
+    public void delay(PendingEntry entry, long dueMillis) {
+        assign(new PendingEntry(entry.id(), DELAYED_NAME, dueMillis, entry.deliveryCount()));
+    }
+
+    /** Returns the number of pending entries that were delayed, including those that are due. */
+    public long delayedCount() {
+        return pendingCount(DELAYED_NAME);
+    }
+
     // ---- the index by delivery time
 
     /** Returns whether the index by delivery time has all pending entries that exist in the stream. */
@@ -364,31 +394,53 @@ public final class ConsumerGroup {
         storePosition();
     }
 
-    /** Returns the number of indexed entries that were last delivered at least {@code minIdleMillis} ago. */
+    /** Returns the number of indexed entries that are {@linkplain PendingEntry#isIdle idle}. */
     public long idleCount(long minIdleMillis, long nowMillis) {
+        return endOfTimedOut(minIdleMillis, nowMillis) + endOfDue(nowMillis) - startOfDelayed();
+    }
+
+    /** Returns the first {@code limit} indexed IDs: the delayed ones that are due, and then others by delivery time. */
+    public List<StreamId> longestIdle(long limit, long nowMillis) {
+        long delayed = startOfDelayed();
+        List<StreamId> ids = new ArrayList<>(indexedIds(delayed, endOfDue(nowMillis), limit));
+        ids.addAll(indexedIds(0, delayed, limit - ids.size()));
+        return ids;
+    }
+
+    /** Returns the time at which the next indexed entry becomes idle, or {@link Long#MAX_VALUE} if none will. */
+    public long nextIdleMillis(long minIdleMillis, long nowMillis) {
+        long delivered = indexedMillis(endOfTimedOut(minIdleMillis, nowMillis), startOfDelayed());
+        long due = indexedMillis(endOfDue(nowMillis), pendingByTime.size());
+        return Math.min(LongMath.saturatedAdd(delivered, minIdleMillis), due);
+    }
+
+    private long endOfTimedOut(long minIdleMillis, long nowMillis) {
         // Another node's clock may be ahead, and its deliveries have been idle for 0 ms.
-        return minIdleMillis == 0
-                ? pendingByTime.size()
-                : pendingByTime.countBefore(timeKey(Math.max(0, nowMillis - minIdleMillis + 1), StreamId.MIN));
+        return minIdleMillis == 0 ? startOfDelayed() : indexedBefore(Math.max(0, nowMillis - minIdleMillis + 1));
     }
 
-    /** Returns the first {@code limit} indexed IDs, ordered by delivery time and then by ID. */
-    public List<StreamId> longestIdle(long limit) {
+    private long startOfDelayed() {
+        return indexedBefore(DELAYED_FLAG);
+    }
+
+    private long endOfDue(long nowMillis) {
+        return indexedBefore(DELAYED_FLAG | (nowMillis + 1));
+    }
+
+    private long indexedBefore(long time) {
+        return pendingByTime.countBefore(timeKey(time, StreamId.MIN));
+    }
+
+    private List<StreamId> indexedIds(long from, long to, long limit) {
         return pendingByTime.range(
-                0,
-                pendingByTime.size(),
-                limit,
-                (key, none) -> StreamId.of(Arrays.copyOfRange(key, Long.BYTES, key.length)));
+                from, to, limit, (key, none) -> StreamId.of(Arrays.copyOfRange(key, Long.BYTES, key.length)));
     }
 
-    /** Returns the delivery time at a position of the index, or {@link Long#MAX_VALUE} beyond its end. */
-    public long deliveredMillisAt(long position) {
+    /** Returns the first time in a range of the index, or {@link Long#MAX_VALUE} if the range is empty. */
+    private long indexedMillis(long from, long to) {
         List<Long> times = pendingByTime.range(
-                position,
-                pendingByTime.size(),
-                1,
-                (key, none) -> ByteBuffer.wrap(key).getLong());
-        return times.isEmpty() ? Long.MAX_VALUE : times.getFirst();
+                from, to, 1, (key, none) -> ByteBuffer.wrap(key).getLong());
+        return times.isEmpty() ? Long.MAX_VALUE : times.getFirst() & ~DELAYED_FLAG;
     }
 
     /**
@@ -431,7 +483,7 @@ public final class ConsumerGroup {
     }
 
     private static byte[] timeKey(PendingEntry entry) {
-        return timeKey(entry.deliveredMillis(), entry.id());
+        return timeKey(entry.deliveredMillis() | (entry.isDelayed() ? DELAYED_FLAG : 0), entry.id());
     }
 
     private static byte[] timeKey(long deliveredMillis, StreamId id) {

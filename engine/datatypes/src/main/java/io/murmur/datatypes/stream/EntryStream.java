@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,11 @@ public final class EntryStream implements StoredCollection {
     /** Indexes the pending entries by (group, consumer, ID), and for some groups also by (group, delivery time, ID). */
     static final int PENDING_BY_CONSUMER = 4;
 
+    /** Excludes the tree of the {@link DelayedEntries}, which is added when it is needed. */
     private static final int TREE_COUNT = 5;
+
+    /** The size at which {@link #readBatch} ends a batch. */
+    private static final int BATCH_BYTES = 1 << 20;
 
     private final Root root;
     private final Section entries;
@@ -139,6 +144,16 @@ public final class EntryStream implements StoredCollection {
         return history.lastId();
     }
 
+    /** Returns whether the last possible ID was used, so that no entry can be added. */
+    public boolean isOutOfIds() {
+        return lastId().equals(StreamId.MAX);
+    }
+
+    /** Returns the entries that are not part of the stream yet. */
+    public DelayedEntries delayed() {
+        return new DelayedEntries(this, root);
+    }
+
     /** Returns the smallest ID of an existing entry, or {@link StreamId#MIN} if the stream is empty. */
     public StreamId oldestId() {
         return length() == 0 ? StreamId.MIN : entries.idAt(0);
@@ -198,6 +213,26 @@ public final class EntryStream implements StoredCollection {
     /** Returns the entries from index {@code from}, inclusive, to {@code to}, exclusive. The oldest has index 0. */
     public List<StreamEntry> range(long from, long to) {
         return entries.range(from, to, Long.MAX_VALUE, StreamEntry::decode);
+    }
+
+    /**
+     * Reads up to {@code count} entries, but ends the batch once it has 1 MiB. Fetches few pages beyond that.
+     *
+     * @param readFirst reads the given number of entries from the start of the batch
+     */
+    public List<StreamEntry> readBatch(long count, LongFunction<List<StreamEntry>> readFirst) {
+        if (count <= 1) {
+            return readFirst.apply(count);
+        }
+        List<StreamEntry> batch = tryRead(2L * BATCH_BYTES, () -> readFirst.apply(count));
+        if (batch == null) {
+            return readBatch(count / 2, readFirst);
+        }
+        int length = 0;
+        for (long bytes = 0; length < batch.size() && bytes < BATCH_BYTES; length++) {
+            bytes += StreamEntry.bytesOf(batch.get(length).fields());
+        }
+        return batch.subList(0, length);
     }
 
     /** Returns the IDs of a {@link #range}, without reading large entries. */

@@ -7,7 +7,7 @@ import io.murmur.protocol.wire.WireWriter;
  * Records that an entry was delivered to a consumer and has not been acknowledged. The entry may have been deleted.
  *
  * @param deliveredMillis the time of the last delivery; for a {@linkplain #isReleased released} entry, a small number
- *     that increases with each release
+ *     that increases with each release; for a {@linkplain #isDelayed delayed} entry, the time at which it is due
  */
 public record PendingEntry(StreamId id, byte[] consumer, long deliveredMillis, long deliveryCount) {
 
@@ -16,9 +16,14 @@ public record PendingEntry(StreamId id, byte[] consumer, long deliveredMillis, l
         return ConsumerGroup.isReleased(consumer);
     }
 
-    /** Returns whether the entry is released, or was last delivered at least {@code minIdleMillis} ago. */
+    /** Returns whether the entry was {@linkplain ConsumerGroup#delay delayed}. It may be due. */
+    public boolean isDelayed() {
+        return ConsumerGroup.isDelayed(consumer);
+    }
+
+    /** Returns whether the entry is due, is released, or was last delivered at least {@code minIdleMillis} ago. */
     public boolean isIdle(long minIdleMillis, long nowMillis) {
-        return isReleased() || idleMillis(nowMillis) >= minIdleMillis;
+        return isDelayed() ? deliveredMillis <= nowMillis : isReleased() || idleMillis(nowMillis) >= minIdleMillis;
     }
 
     /** Returns the delivery count after one more delivery. It does not overflow. */

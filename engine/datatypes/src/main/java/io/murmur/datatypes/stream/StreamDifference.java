@@ -1,6 +1,7 @@
 package io.murmur.datatypes.stream;
 
 import io.murmur.datatypes.tree.Root;
+import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeDifference;
 import io.murmur.datatypes.tree.TreeDifference.EntryChanges;
 import io.murmur.datatypes.tree.TreeEntry;
@@ -42,6 +43,15 @@ public final class StreamDifference {
 
     public Changes<StreamId, StreamEntry> entries() {
         return changes(EntryStream.ENTRIES, StreamId::of, StreamEntry::decode);
+    }
+
+    /** Returns whether any {@linkplain DelayedEntries delayed entry} was added or removed. */
+    public boolean hasDelayedChanges() {
+        int tree = StoredRoot.DELAYED_ENTRIES_TREE;
+        before.ensureTreeCount(tree + 1);
+        after.ensureTreeCount(tree + 1);
+        Changes<StreamId, StreamEntry> delayed = changes(tree, StreamId::of, StreamEntry::decode);
+        return !delayed.removed().isEmpty() || !delayed.added().isEmpty();
     }
 
     /** Returns the changes of the groups and their positions. */

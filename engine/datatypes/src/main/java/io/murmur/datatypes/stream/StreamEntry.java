@@ -1,9 +1,12 @@
 package io.murmur.datatypes.stream;
 
+import com.google.common.primitives.Bytes;
 import io.murmur.model.Limits;
+import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -18,6 +21,26 @@ public record StreamEntry(StreamId id, List<byte[]> fields) {
         return fields.stream()
                 .mapToLong(field -> (long) Integer.BYTES + field.length)
                 .sum();
+    }
+
+    /** Returns the ID and the fields in one array. */
+    public byte[] bytes() {
+        return Bytes.concat(id.bytes(), encode(fields));
+    }
+
+    /**
+     * Decodes the result of {@link #bytes}.
+     *
+     * @throws MalformedException if the array is not such a result
+     */
+    public static StreamEntry of(byte[] bytes) {
+        if (bytes.length > StreamId.BYTES) {
+            StreamEntry entry = decode(bytes, Arrays.copyOfRange(bytes, StreamId.BYTES, bytes.length));
+            if (entry.fields.size() % 2 == 0) {
+                return entry;
+            }
+        }
+        throw new MalformedException("a stream entry needs an ID, and a value for each field");
     }
 
     static StreamEntry decode(byte[] key, byte[] value) {

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open paged collection: a header that its type defines, and a fixed number of trees. The same operations on the
+ * An open paged collection: a header that its type defines, and a few trees. The same operations on the
  * same root always give the same encoding. Not thread-safe.
  */
 public final class Root {
@@ -28,9 +28,7 @@ public final class Root {
     /** Creates a collection with a new id, an empty header and empty trees. */
     public static Root create(Kind kind, int treeCount, PageContext context) {
         Root root = new Root(kind, Element.EMPTY, new PageTable(context.newId(), context, 0, List.of()));
-        for (int i = 0; i < treeCount; i++) {
-            root.addTree(new ArrayList<>());
-        }
+        root.ensureTreeCount(treeCount);
         return root;
     }
 
@@ -69,6 +67,13 @@ public final class Root {
 
     public int treeCount() {
         return trees.size();
+    }
+
+    /** Appends empty trees until there are {@code count}. */
+    public void ensureTreeCount(int count) {
+        while (trees.size() < count) {
+            addTree(new ArrayList<>());
+        }
     }
 
     public PagedTree tree(int index) {

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredRoot {
 
+    /** The index of the tree in which a stream keeps its delayed entries. Most streams do not have it. */
+    public static final int DELAYED_ENTRIES_TREE = 5;
+
     private static final int ID_OFFSET = Long.BYTES;
     private static final int FIXED_BYTES = TypedValue.ROOT_FIXED_BYTES;
 
@@ -201,9 +204,12 @@ public final class StoredRoot {
 
     /** Returns whether this root has more data than an earlier one. A removal does not, although it may add bytes. */
     public boolean addsTo(StoredRoot previous) {
-        if (kind == Kind.STREAM && Arrays.equals(header, previous.header)) {
-            // No entry was added. Consumers must be able to receive entries, or they could not free capacity.
-            return false;
+        if (kind == Kind.STREAM) {
+            long moreDelayed = entryCount(DELAYED_ENTRIES_TREE) - previous.entryCount(DELAYED_ENTRIES_TREE);
+            if (moreDelayed < 0 || (moreDelayed == 0 && Arrays.equals(header, previous.header))) {
+                // No entry is new. Consumers must be able to receive entries, or they could not free capacity.
+                return false;
+            }
         }
         return totalBytes() > previous.totalBytes() && entryCount() >= previous.entryCount();
     }
@@ -218,8 +224,14 @@ public final class StoredRoot {
 
     /** Returns whether one of the trees has no entries. */
     public boolean isEmpty(int tree) {
+        return entryCount(tree) == 0;
+    }
+
+    private long entryCount(int tree) {
         List<List<Subtree>> trees = treesReader().readAll(StoredRoot::readTopLevels);
-        return tree >= trees.size() || trees.get(tree).stream().allMatch(subtree -> subtree.count() == 0);
+        return tree < trees.size()
+                ? trees.get(tree).stream().mapToLong(Subtree::count).sum()
+                : 0;
     }
 
     /**

@@ -186,7 +186,7 @@ class EntryStreamTest {
                                 .sorted(Comparator.comparingLong(PendingEntry::deliveredMillis))
                                 .map(PendingEntry::id)
                                 .toList();
-                List<StreamId> indexed = inGroup(GROUP, group -> group.longestIdle(1000));
+                List<StreamId> indexed = inGroup(GROUP, group -> group.longestIdle(1000, 0));
                 assertThat(indexed).isEqualTo(expected);
             }
         }
@@ -202,7 +202,7 @@ class EntryStreamTest {
                 case 0 -> group.deliver(consumer, 2, true, nowMillis);
                 case 1 -> group.acknowledge(id);
                 case 2 -> group.release(id, 1);
-                case 3 -> group.claim(consumer, group.longestIdle(2), nowMillis);
+                case 3 -> group.claim(consumer, group.longestIdle(2, 0), nowMillis);
                 case 4 -> group.redeliver(consumer, group.pendingIds(consumer, 0, group.pendingCount(consumer)), 0);
                 default -> group.deleteConsumer(consumer);
             }
@@ -227,7 +227,7 @@ class EntryStreamTest {
                 stream -> requireNonNull(stream.group(GROUP)).release(id(5000), 0),
                 stream -> {
                     ConsumerGroup group = requireNonNull(stream.group(GROUP));
-                    group.claim(GROUP, group.longestIdle(2), 9);
+                    group.claim(GROUP, group.longestIdle(2, 0), 9);
                 },
                 stream -> stream.referenced(List.of(id(7000))),
                 stream -> stream.removeReferences(List.of(id(7000))),

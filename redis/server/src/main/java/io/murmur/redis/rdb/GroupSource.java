@@ -22,7 +22,7 @@ public record GroupSource(
         byte[] name,
         StreamId lastDelivered,
         long entriesRead,
-        List<GroupConsumer> consumers,
+        Collection<GroupConsumer> consumers,
         Collection<PendingEntry> pending,
         Function<byte[], Collection<StreamId>> pendingIds) {
 

@@ -115,10 +115,18 @@ public final class StoredValueWriter {
     private void writeStream(ValueWriter out) throws IOException {
         Supplier<EntryStream> copies = copies(EntryStream::of);
         EntryStream stream = copies.get();
-        out.writeStream(
-                new ElementRanges<>(copies, stream.length(), EntryStream::range),
-                stream.history(),
-                stream.groups().stream().map(group -> sourceOf(group, copies)).toList());
+        List<GroupSource> groups = new ArrayList<>();
+        stream.groups().forEach(group -> groups.add(sourceOf(group, copies)));
+        if (stream.delayed().size() > 0) {
+            groups.add(new GroupSource(
+                    RdbStreamConverter.DELAYED_GROUP,
+                    StreamId.MAX,
+                    ConsumerGroup.UNKNOWN,
+                    new ElementRanges<>(copies, stream.delayed().size(), RdbStreamConverter::delayedAsConsumers),
+                    List.of(),
+                    consumer -> List.of()));
+        }
+        out.writeStream(new ElementRanges<>(copies, stream.length(), EntryStream::range), stream.history(), groups);
     }
 
     private static GroupSource sourceOf(ConsumerGroup group, Supplier<EntryStream> copies) {

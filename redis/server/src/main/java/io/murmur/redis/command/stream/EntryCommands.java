@@ -41,9 +41,7 @@ final class EntryCommands {
             if (!stream.exists() && !options.mayCreate()) {
                 return Reply.NIL;
             }
-            check(
-                    !stream.lastId().equals(StreamId.MAX),
-                    "ERR The stream has exhausted the last possible ID, unable to add more items");
+            check(!stream.isOutOfIds(), "ERR The stream has exhausted the last possible ID, unable to add more items");
             StreamId id = newId.apply(stream);
             check(
                     id.isAfter(stream.lastId()),

@@ -1,6 +1,5 @@
 package io.murmur.redis.command.stream;
 
-import com.google.common.math.LongMath;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
@@ -168,8 +167,8 @@ final class ReadCommands {
         private final byte[] consumer;
         private final CommandCall call;
 
-        /** The time at which {@code CLAIM} can take another pending entry, according to the last attempt. */
-        private volatile long nextClaimMillis = Long.MAX_VALUE;
+        /** The time at which another entry is due, or idle enough for {@code CLAIM}, according to the last attempt. */
+        private volatile long nextEntryMillis = Long.MAX_VALUE;
 
         GroupRead(CommandCall call, ReadArguments arguments) {
             super(
@@ -187,7 +186,7 @@ final class ReadCommands {
 
         @Override
         protected long millisUntilNextAttempt() {
-            return nextClaimMillis - streams.nowMillis(call);
+            return nextEntryMillis - streams.nowMillis(call);
         }
 
         @Override
@@ -208,18 +207,16 @@ final class ReadCommands {
         private Optional<Reply> replyIfIdle(CommandCall attempt, List<Cell.@Nullable Live> cells, long now) {
             ReadResults results = new ReadResults();
             boolean isIdle = true;
-            long nextClaim = Long.MAX_VALUE;
+            long nextEntry = Long.MAX_VALUE;
             for (int index = 0; index < cells.size(); index++) {
                 EntryStream copy = streams.decode(attempt, arguments.key(index), cells.get(index));
                 ConsumerGroup group = group(copy, index);
                 if (isForNewEntries(index)) {
-                    long available = group.undeliveredCount();
+                    long available = group.undeliveredCount() + copy.delayed().dueCount(now);
+                    nextEntry = Math.min(nextEntry, copy.delayed().nextDueMillis(now));
                     if (arguments.claimsIdleEntries()) {
-                        long claimable = group.idleCount(arguments.minIdleMillis(), now);
-                        long nextDelivered = group.deliveredMillisAt(claimable);
-                        nextClaim =
-                                Math.min(nextClaim, LongMath.saturatedAdd(nextDelivered, arguments.minIdleMillis()));
-                        available += claimable;
+                        available += group.idleCount(arguments.minIdleMillis(), now);
+                        nextEntry = Math.min(nextEntry, group.nextIdleMillis(arguments.minIdleMillis(), now));
                         isIdle &= group.isIndexedByTime();
                     }
                     long batches = Math.ceilDiv(available, arguments.limit());
@@ -233,7 +230,7 @@ final class ReadCommands {
                     isIdle &= !copy.isChanged();
                 }
             }
-            nextClaimMillis = nextClaim;
+            nextEntryMillis = nextEntry;
             return isIdle ? Optional.of(results.reply()) : Optional.empty();
         }
 
@@ -255,7 +252,14 @@ final class ReadCommands {
                             }));
         }
 
+        /** Appends due entries after the delivery, because a changed stream cannot stream a large reply. */
         private Reply deliverNew(CommandCall attempt, EntryStream stream, int index, long now) {
+            Reply reply = deliverExisting(attempt, stream, index, now);
+            boolean hasAppended = stream.delayed().appendDue(arguments.limit(), now) > 0;
+            return hasAppended && reply.equals(Reply.NIL) ? deliverExisting(attempt, stream, index, now) : reply;
+        }
+
+        private Reply deliverExisting(CommandCall attempt, EntryStream stream, int index, long now) {
             ConsumerGroup group = group(stream, index);
             if (arguments.claimsIdleEntries()) {
                 return claimAndDeliverNew(attempt, arguments.key(index), stream, group, now);
@@ -293,7 +297,7 @@ final class ReadCommands {
             long idleCount = group.idleCount(arguments.minIdleMillis(), now);
             for (long wanted = Math.min(arguments.limit(), idleCount); ; wanted = Math.min(2 * wanted, idleCount)) {
                 LongFunction<List<StreamId>> readIds = entries -> {
-                    List<StreamId> ids = group.longestIdle(entries);
+                    List<StreamId> ids = group.longestIdle(entries, now);
                     stream.prefetch(ids, false);
                     return ids;
                 };

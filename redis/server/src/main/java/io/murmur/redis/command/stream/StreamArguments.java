@@ -78,9 +78,9 @@ final class StreamArguments {
                 name.length <= ConsumerGroup.MAX_NAME_BYTES,
                 "ERR the name of a group or consumer exceeds " + ConsumerGroup.MAX_NAME_BYTES
                         + " bytes; use a shorter name");
-        check(
-                !ConsumerGroup.isReleased(name),
-                "ERR the name '" + ConsumerGroup.RELEASED + "' is reserved; use another name");
+        if (ConsumerGroup.isReleased(name) || ConsumerGroup.isDelayed(name)) {
+            throw new CommandException("ERR the name '" + request.truncated(index) + "' is reserved; use another name");
+        }
         return name;
     }
 
