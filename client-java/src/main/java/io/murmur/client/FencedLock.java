@@ -5,8 +5,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A reentrant lock that one thread in the whole cluster holds at a time. Waiting processes acquire it in order of
- * arrival. Thread-safe. Methods that acquire or release the lock must not be called on the client's event loop.
+ * A reentrant lock that one thread in the whole cluster holds at a time, unless it is the read lock of a
+ * {@link FencedReadWriteLock}. Waiting processes acquire it in order of arrival. Thread-safe. Methods that acquire or
+ * release the lock must not be called on the client's event loop.
  *
  * <pre>{@code
  * FencedLock lock = client.lock("invoice:42");
@@ -72,7 +73,7 @@ public interface FencedLock extends Lock {
 
     /**
      * Returns the current thread's fencing token: a positive number below 2<sup>53</sup> that is higher than the tokens
-     * of all earlier holders. Re-entry, renewal and the loss of the lease do not change it.
+     * of all earlier holders that it excludes. Re-entry, renewal and the loss of the lease do not change it.
      *
      * @throws IllegalMonitorStateException if the current thread has not acquired the lock
      */
@@ -83,6 +84,9 @@ public interface FencedLock extends Lock {
 
     /** Returns how many times the current thread must still call {@link #unlock}, even if its lease was lost. */
     int holdCount();
+
+    /** Returns the asynchronous view of this lock. Its holders compete with threads like any other holder. */
+    AsyncLock async();
 
     /**
      * Not supported.

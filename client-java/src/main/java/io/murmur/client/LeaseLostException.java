@@ -1,6 +1,6 @@
 package io.murmur.client;
 
-/** The lease of a {@link FencedLock} ended before the lock was released, so another thread may have acquired it. */
+/** The lease of a lock or of permits ended before it was released, so there may have been another holder. */
 public final class LeaseLostException extends IllegalMonitorStateException {
     private static final long serialVersionUID = 1L;
 

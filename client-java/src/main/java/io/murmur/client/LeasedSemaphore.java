@@ -8,7 +8,8 @@ import java.util.Optional;
  * automatically. Waiting processes are served in order of arrival. Not reentrant. Thread-safe, but must not be used on
  * the client's event loop.
  *
- * <p>All methods throw {@link InvalidRequestException} while the name is held with a different number of permits.
+ * <p>If clients disagree about the number of permits, as in a rolling deployment, each acquires permits only while all
+ * holders together stay within its own number.
  */
 public interface LeasedSemaphore {
     /**
@@ -52,16 +53,13 @@ public interface LeasedSemaphore {
      */
     Optional<Permit> tryAcquire(int permits, Duration timeout) throws InterruptedException;
 
-    /** The permits of one acquisition. Thread-safe: any thread may release them. */
-    interface Permit extends AutoCloseable {
-        /** Returns whether the permits are neither released nor lost. Does not contact the cluster. */
-        boolean isLeaseValid();
+    /**
+     * Returns an asynchronous view that acquires the given number of permits at a time.
+     *
+     * @throws IllegalArgumentException if {@code permits} is not from 1 to the semaphore's number of permits
+     */
+    AsyncLock async(int permits);
 
-        /**
-         * Releases the permits, and waits for the reply unless it is called on the client's event loop. If the request
-         * fails, the client retries in the background. Idempotent.
-         */
-        @Override
-        void close();
-    }
+    /** The permits of one acquisition. */
+    interface Permit extends Lease {}
 }

@@ -2,6 +2,7 @@ package io.murmur.client;
 
 import io.murmur.client.internal.options.DefaultLockOptions;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lease settings of a {@link FencedLock} or {@link LeasedSemaphore}.
@@ -36,8 +37,9 @@ public interface LockOptions {
          * thread that may block. Exceptions are logged.
          *
          * @param name the name of the lock or semaphore
-         * @param holder the thread that acquired the lease, which may have finished its work by now
+         * @param holder the thread that acquired the lease, which may have finished its work by now; null for an
+         *     {@link AsyncLock}
          */
-        void leaseLost(String name, Thread holder);
+        void leaseLost(String name, @Nullable Thread holder);
     }
 }

@@ -123,6 +123,19 @@ public interface MurmurClient extends AutoCloseable {
      */
     FencedLock lock(String name, LockOptions options);
 
+    /** Returns a read-write lock like {@link #readWriteLock(String, LockOptions)}, with the default options. */
+    default FencedReadWriteLock readWriteLock(String name) {
+        return readWriteLock(name, LockOptions.defaults());
+    }
+
+    /**
+     * Returns a lightweight handle to a read-write lock, without contacting the cluster. It is independent of the
+     * {@linkplain #lock(String, LockOptions) lock} with the same name.
+     *
+     * @throws IllegalArgumentException if the name is empty or too long
+     */
+    FencedReadWriteLock readWriteLock(String name, LockOptions options);
+
     /** Returns a semaphore like {@link #semaphore(String, int, LockOptions)}, with the default options. */
     default LeasedSemaphore semaphore(String name, int permits) {
         return semaphore(name, permits, LockOptions.defaults());
@@ -131,14 +144,14 @@ public interface MurmurClient extends AutoCloseable {
     /**
      * Returns a lightweight handle to a semaphore, without contacting the cluster.
      *
-     * @param permits the total number of permits, from 1 to 1,000; all users of the name must agree on it
+     * @param permits the total number of permits, at least 1
      * @throws IllegalArgumentException if the name is empty or too long, or {@code permits} is out of range
      */
     LeasedSemaphore semaphore(String name, int permits, LockOptions options);
 
     /**
-     * Returns a lightweight handle to a rate limiter, without contacting the cluster. All users of the name must agree
-     * on the other arguments.
+     * Returns a lightweight handle to a rate limiter, without contacting the cluster. The given rate applies
+     * unless {@link RateLimiter#setRate} has overridden it.
      *
      * @param permits the size of the bucket, at least 1
      * @param period the time in which an empty bucket refills, from 1 ms to 366 days

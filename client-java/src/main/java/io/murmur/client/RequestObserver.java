@@ -10,7 +10,7 @@ public interface RequestObserver {
     interface Observation {
 
         /**
-         * Called when the operation completes, on the client's event loop or on the calling thread.
+         * Called when the operation completes, on the calling thread or an internal one, such as the event loop.
          *
          * @param failure the exception, or null if the operation succeeded
          */
@@ -20,7 +20,10 @@ public interface RequestObserver {
     /**
      * Called when an operation starts. Runs on the calling thread, so thread-local context is available.
      *
-     * @param operation the method's name, such as {@code putIfAbsent}, or a view's request, such as {@code map_put}
+     * @param operation the method's name, such as {@code putIfAbsent}, or a step of a view, lock, semaphore or limiter,
+     *     such as {@code map_put} or {@code lock_acquire}
+     * @param cache the cache's name; {@code murmur.locks} for all locks, semaphores and limiters, and {@code *} for
+     *     {@code listCaches}
      */
     Observation onStart(String operation, String cache);
 

@@ -14,7 +14,8 @@
  *   <li>{@link io.murmur.client.MurmurException}: failures, and whether a failed write may have been applied.
  *   <li>{@link io.murmur.client.LoadingCache}, {@link io.murmur.client.AsyncLoadingCache}: load missing values.
  *   <li>{@link io.murmur.client.NearCache}: stores recently read values in this process.
- *   <li>{@link io.murmur.client.FencedLock}, {@link io.murmur.client.LeasedSemaphore},
+ *   <li>{@link io.murmur.client.FencedLock}, {@link io.murmur.client.FencedReadWriteLock},
+ *       {@link io.murmur.client.AsyncLock}, {@link io.murmur.client.LeasedSemaphore},
  *       {@link io.murmur.client.RateLimiter}: coordinate processes.
  *   <li>{@link io.murmur.client.ChangeFeed}: consumes a cache's changes.
  *   <li>{@link io.murmur.client.WriteBehind}: writes a cache's changes to a database.

@@ -15,6 +15,7 @@ import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the requests that locks send during overload, interrupts and shutdown. */
+/** Tests the requests that locks send during overload, interrupts and shutdown, and how they are observed. */
 @Timeout(60)
 @SuppressWarnings("LockNotBeforeTry") // Closing the cluster ends all leases.
 class LeaseRequestsTest {
@@ -94,6 +95,46 @@ class LeaseRequestsTest {
         waiters.forEach(waiter -> assertThatThrownBy(waiter::get).hasCauseInstanceOf(ConnectionException.class));
         assertThat(lost.get()).isEqualTo("held");
         assertThatThrownBy(held::unlock).isInstanceOf(LeaseLostException.class);
+    }
+
+    @Test
+    void observerSeesEachOperationWithoutTheNameOfItsLock() throws Exception {
+        List<String> observed = new CopyOnWriteArrayList<>();
+        MurmurClient client = cluster.client(builder ->
+                builder.observer((operation, cache) -> failure -> observed.add(operation + " " + cache
+                        + (failure == null ? "" : " " + failure.getClass().getSimpleName()))));
+        FencedReadWriteLock readWrite = client.readWriteLock("a");
+        readWrite.writeLock().lock();
+        readWrite.readLock().lock();
+        readWrite.writeLock().unlock();
+        readWrite.readLock().unlock();
+        readWrite.readLock().async().acquire().get().close();
+        client.semaphore("b", 2).acquire().close();
+        isGranting = false;
+        client.rateLimiter("c", 1, Duration.ofDays(1)).tryAcquire();
+        isGranting = true;
+        client.rateLimiter("c", 1, Duration.ofDays(1)).setRate(2, Duration.ofDays(1));
+        client.lock("d").lock();
+        client.close();
+        assertThatThrownBy(client.lock("d")::unlock).isInstanceOf(LeaseLostException.class);
+        assertThatThrownBy(client.lock("d")::lock).isInstanceOf(ConnectionException.class);
+        assertThatThrownBy(() -> client.dropCache("users")).isInstanceOf(ConnectionException.class);
+
+        assertThat(observed)
+                .containsExactlyInAnyOrder(
+                        "write_lock_acquire murmur.locks",
+                        "write_lock_downgrade murmur.locks",
+                        "write_lock_release murmur.locks",
+                        "read_lock_acquire murmur.locks",
+                        "read_lock_release murmur.locks",
+                        "semaphore_acquire murmur.locks",
+                        "semaphore_release murmur.locks",
+                        "limiter_acquire murmur.locks",
+                        "limiter_set_rate murmur.locks",
+                        "lock_acquire murmur.locks",
+                        "lock_release murmur.locks LeaseLostException",
+                        "lock_acquire murmur.locks ConnectionException",
+                        "dropCache users ConnectionException");
     }
 
     /** Returns a task that acquires the lock and reports its interrupt status. */

@@ -116,6 +116,11 @@ final class FrameFuzzer {
                 new ClientRequest.AtomicUpdate(
                         63, 1, deadline, Permits.limiterKey("a"), new AtomicOperation.TakePermits(1, 5, 1_000_000, 0)),
                 new ClientRequest.AtomicUpdate(
+                        64, 1, deadline, Permits.limiterKey("a"), new AtomicOperation.SetRate(5, 1_000_000, true)),
+                new ClientRequest.AtomicUpdate(65, 1, deadline, Permits.limiterKey("a"), new AtomicOperation.GetRate()),
+                new ClientRequest.AtomicUpdate(
+                        66, 1, deadline, Permits.lockKey("a"), new AtomicOperation.DowngradeLease(1)),
+                new ClientRequest.AtomicUpdate(
                         23,
                         1,
                         deadline,

@@ -3,12 +3,15 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.client.AsyncLock;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConnectionException;
 import io.murmur.client.FencedLock;
+import io.murmur.client.FencedReadWriteLock;
 import io.murmur.client.InvalidRequestException;
+import io.murmur.client.Lease;
 import io.murmur.client.LeaseLostException;
 import io.murmur.client.LeasedSemaphore;
 import io.murmur.client.LockOptions;
@@ -19,12 +22,15 @@ import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -164,9 +170,7 @@ class LocksTest {
 
         assertThat(pool.tryAcquire(2, Duration.ofMillis(10))).isEmpty();
         assertThat(pool.tryAcquire()).isPresent();
-        assertThatThrownBy(other.semaphore("pool", 4)::acquire)
-                .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining("3 permits, not 4");
+        other.semaphore("pool", 5000).async(4997).acquire().get().close();
         assertThat(other.lock("pool").tryLock()).isTrue();
 
         two.close();
@@ -195,7 +199,173 @@ class LocksTest {
         RateLimiter limiter = one.rateLimiter("api", 24, DAY);
         assertThat(limiter.attempt(2).retryAfter()).isBetween(Duration.ofHours(1), Duration.ofHours(2));
         assertThat(limiter.tryAcquire(2, Duration.ofHours(1))).isFalse();
-        assertThatThrownBy(one.rateLimiter("api", 25, DAY)::tryAcquire).isInstanceOf(InvalidRequestException.class);
+        assertThat(one.rateLimiter("api", 48, DAY).tryAcquire()).isFalse();
+        assertThatThrownBy(() -> limiter.acquire(25))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("at most 24 permits");
+    }
+
+    @Test
+    void allHandlesAdoptANewRateUntilItIsReset() throws Exception {
+        RateLimiter old = one.rateLimiter("adopt", 1, DAY);
+        RateLimiter admin = other.rateLimiter("adopt", 2, DAY);
+        assertThat(old.attemptAsync(1).get().isAcquired()).isTrue();
+
+        admin.setRate(24, DAY);
+        assertThat(old.rate().permits()).isEqualTo(24);
+        assertThat(old.rate().period()).isEqualTo(DAY);
+        assertThat(old.attempt(2).retryAfter()).isBetween(Duration.ofHours(1), Duration.ofHours(2));
+        assertThat(old.tryAcquireAsync(2, Duration.ofHours(1)).get()).isFalse();
+
+        old.setRate(1000, Duration.ofMillis(100));
+        old.acquireAsync(1000).get();
+        assertThat(old.tryAcquire(2, Duration.ofHours(1))).isTrue();
+
+        admin.resetRate();
+        assertThat(old.rate().permits()).isOne();
+    }
+
+    @Test
+    void readersShareTheLockAndExcludeWriters() throws Exception {
+        CountDownLatch allReading = new CountDownLatch(100);
+        assertThat(inManyThreads(client -> () -> {
+                    FencedLock read = client.readWriteLock("shared").readLock();
+                    read.lock();
+                    boolean excludesWriter = client.readWriteLock("shared")
+                            .writeLock()
+                            .async()
+                            .tryAcquire()
+                            .get()
+                            .isEmpty();
+                    allReading.countDown();
+                    allReading.await();
+                    read.unlock();
+                    return excludesWriter;
+                }))
+                .containsOnly(true);
+
+        assertThat(one.readWriteLock("shared").writeLock().tryLock(1, TimeUnit.DAYS))
+                .isTrue();
+        assertThat(other.readWriteLock("shared").readLock().tryLock()).isFalse();
+        assertThat(other.lock("shared").tryLock()).isTrue();
+    }
+
+    @Test
+    void writerGetsTheLockAlthoughAnotherClientsReadersAlwaysOverlap() throws Exception {
+        AsyncLock read = one.readWriteLock("busy").readLock().async();
+        Lease held = read.acquire().get();
+        CompletableFuture<Lease> writer =
+                other.readWriteLock("busy").writeLock().async().acquire();
+
+        for (Optional<Lease> next = read.tryAcquire().get();
+                next.isPresent();
+                next = read.tryAcquire().get()) {
+            held.close();
+            held = next.get();
+        }
+
+        assertThat(writer).isNotDone();
+        held.close();
+        assertThat(writer.get().fencingToken()).isGreaterThan(held.fencingToken());
+    }
+
+    @Test
+    void writerCanDowngradeButAReaderCannotUpgrade() {
+        FencedReadWriteLock mine = one.readWriteLock("downgrade");
+        FencedReadWriteLock theirs = other.readWriteLock("downgrade");
+        mine.writeLock().lock();
+        long token = mine.writeLock().fencingToken();
+        assertThatThrownBy(mine.readLock()::unlock).isExactlyInstanceOf(IllegalMonitorStateException.class);
+        mine.readLock().lock();
+        mine.writeLock().lock();
+        mine.writeLock().unlock();
+        assertThat(theirs.readLock().tryLock()).isFalse();
+
+        mine.writeLock().unlock();
+
+        assertThat(mine.writeLock().isLeaseValid()).isFalse();
+        assertThat(mine.readLock().fencingToken()).isEqualTo(token);
+        assertThat(theirs.writeLock().tryLock()).isFalse();
+        assertThat(theirs.readLock().tryLock()).isTrue();
+        assertThatThrownBy(mine.writeLock()::lock)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("release the read lock first");
+        assertThat(mine.readLock().holdCount()).isOne();
+        theirs.readLock().unlock();
+        mine.readLock().unlock();
+        assertThat(theirs.writeLock().tryLock()).isTrue();
+    }
+
+    @Test
+    void asyncLockExcludesThreadsAndServesItsWaitersInOrder() throws Exception {
+        FencedLock lock = one.lock("async");
+        lock.lock();
+        List<CompletableFuture<Long>> waiters = IntStream.range(0, 50)
+                .mapToObj(i -> lock.async().withLock(lease -> CompletableFuture.completedFuture(lease.fencingToken())))
+                .toList();
+        CompletableFuture<Lease> last = lock.async().acquire();
+        assertThat(other.lock("async").async().tryAcquire(Duration.ofMillis(10)).get())
+                .isEmpty();
+        assertThat(waiters).noneMatch(CompletableFuture::isDone);
+        // Blocking is not allowed on the event loop.
+        CompletableFuture<Boolean> tryInCallback = last.thenApply(lease -> lock.tryLock());
+
+        lock.unlock();
+
+        assertThat(tryInCallback.get()).isFalse();
+        assertThat(waiters.stream().map(CompletableFuture::join).toList())
+                .isSorted()
+                .doesNotHaveDuplicates();
+        last.get().release().get();
+        assertThat(last.get().isLeaseValid()).isFalse();
+        assertThat(other.lock("async").tryLock()).isTrue();
+    }
+
+    @Test
+    void abandonedFuturesLeakNoLock() throws Exception {
+        AsyncLock lock = one.lock("cancel").async();
+        Lease held = other.lock("cancel").async().acquire().get();
+        lock.acquire().cancel(true);
+        lock.tryAcquire(DAY).complete(Optional.empty());
+        lock.acquire().thenAccept(Lease::close).cancel(true);
+        lock.withLock(lease -> new CompletableFuture<>()).cancel(true);
+        assertThatThrownBy(lock.acquire().orTimeout(1, TimeUnit.MILLISECONDS)::get)
+                .hasCauseInstanceOf(TimeoutException.class);
+        held.close();
+        assertThatThrownBy(lock.withLock(lease -> {
+                    throw new ArithmeticException();
+                })::get)
+                .hasCauseInstanceOf(ArithmeticException.class);
+
+        // Each cancellation races with the grant.
+        for (int i = 0; i < 100; i++) {
+            CompletableFuture<Lease> racing = lock.acquire();
+            if (i % 2 == 0) {
+                one.lock("unrelated").tryLock();
+                one.lock("unrelated").unlock();
+            }
+            if (!racing.cancel(true)) {
+                racing.get().close();
+            }
+        }
+
+        assertThat(other.lock("cancel").tryLock(1, TimeUnit.DAYS)).isTrue();
+    }
+
+    @Test
+    void asyncHolderIsNotifiedOfALostLease() throws Exception {
+        CompletableFuture<Boolean> hasNoThread = new CompletableFuture<>();
+        LockOptions options = LockOptions.defaults()
+                .lease(Duration.ofSeconds(1))
+                .noRenewal()
+                .onLeaseLost((name, holder) -> hasNoThread.complete(holder == null));
+
+        CompletableFuture<Void> work = one.lock("lost", options).async().withLock(Lease::whenLost);
+
+        assertThatThrownBy(work::get)
+                .hasCauseInstanceOf(LeaseLostException.class)
+                .hasMessageContaining("lock 'lost'");
+        assertThat(hasNoThread.get()).isTrue();
     }
 
     @Test
@@ -242,9 +412,10 @@ class LocksTest {
         for (Runnable mistake : List.<Runnable>of(
                 () -> one.lock(""),
                 () -> LockOptions.defaults().lease(Duration.ofMillis(999)),
-                () -> one.semaphore("s", 1001),
+                () -> one.semaphore("s", 0),
                 () -> one.semaphore("s", 2).tryAcquire(3),
                 () -> one.rateLimiter("r", 1, Duration.ZERO),
+                () -> one.rateLimiter("r", 1, DAY).setRate(0, DAY),
                 () -> one.rateLimiter("r", 1, DAY).tryAcquire(0))) {
             assertThatThrownBy(mistake::run).isInstanceOf(IllegalArgumentException.class);
         }

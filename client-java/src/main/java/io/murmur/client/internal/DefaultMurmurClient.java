@@ -6,6 +6,7 @@ import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.FencedLock;
+import io.murmur.client.FencedReadWriteLock;
 import io.murmur.client.LeasedSemaphore;
 import io.murmur.client.LockOptions;
 import io.murmur.client.MurmurClient;
@@ -85,6 +86,11 @@ public final class DefaultMurmurClient implements MurmurClient {
     }
 
     @Override
+    public FencedReadWriteLock readWriteLock(String name, LockOptions options) {
+        return clientPermits.readWriteLock(name, options);
+    }
+
+    @Override
     public LeasedSemaphore semaphore(String name, int permits, LockOptions options) {
         return clientPermits.semaphore(name, permits, options);
     }
@@ -96,7 +102,7 @@ public final class DefaultMurmurClient implements MurmurClient {
 
     @Override
     public void createCache(String name, CacheOptions options) {
-        admin.change(Action.CREATE, name, options);
+        admin.change("createCache", Action.CREATE, name, options);
     }
 
     @Override
@@ -112,12 +118,12 @@ public final class DefaultMurmurClient implements MurmurClient {
 
     @Override
     public void alterCache(String name, CacheOptions options) {
-        admin.change(Action.SET, name, options);
+        admin.change("alterCache", Action.SET, name, options);
     }
 
     @Override
     public boolean dropCache(String name) {
-        return admin.change(Action.DROP, name, CacheOptions.defaults());
+        return admin.change("dropCache", Action.DROP, name, CacheOptions.defaults());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.murmur.protocol;
 
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
 
 /**
  * A linearizable read-modify-write operation on one key. Values are compared by kind and bytes. TTLs have the same
@@ -15,6 +16,13 @@ public sealed interface AtomicOperation {
      */
     long TTL_KEEP = -2;
 
+    /** Returns the oldest supported cluster version that has this type of operation. */
+    default int sinceVersion() {
+        return this instanceof DowngradeLease || this instanceof SetRate || this instanceof GetRate
+                ? ClusterVersion.V5
+                : ClusterVersion.V4;
+    }
+
     /**
      * An operation on a lock, a semaphore or a rate limiter. A lock is a semaphore with one permit. The package
      * {@code io.murmur.protocol.lock} defines the keys, the valid ranges and the result.
@@ -25,7 +33,7 @@ public sealed interface AtomicOperation {
      * Leases permits of a semaphore, and returns the fencing token. Idempotent.
      *
      * @param claim a random id that all requests of one acquisition share
-     * @param limit the semaphore's total number of permits
+     * @param limit the maximum number of permits that may be held once this claim has its own
      * @param waitMillis if positive, a rejected claim is queued, and the reply is delayed for this long or until a
      *     retry can succeed. If 0, a rejected claim leaves the queue
      */
@@ -35,6 +43,9 @@ public sealed interface AtomicOperation {
     /** Restarts a claim's lease, if the claim still holds its permits. */
     record RenewLease(long claim) implements PermitOperation {}
 
+    /** Returns all but one of a claim's permits, which turns a write lock into a read lock. Idempotent. */
+    record DowngradeLease(long claim) implements PermitOperation {}
+
     /**
      * Returns a claim's permits, or removes the claim from the queue. Idempotent.
      *
@@ -42,11 +53,25 @@ public sealed interface AtomicOperation {
      */
     record ReleaseLease(long claim, boolean isAcquireInFlight) implements PermitOperation {}
 
+    /** An operation on a rate limiter. */
+    sealed interface LimiterOperation extends PermitOperation {}
+
     /**
-     * Takes permits from a token bucket that holds {@code limit} permits and refills in {@code periodNanos}. Returns
-     * the nanoseconds until the permits are available, and takes them only if that is at most {@code maxWaitNanos}.
+     * Takes permits from a token bucket. Returns the nanoseconds until the permits are available, and takes them only
+     * if that is at most {@code maxWaitNanos}. Unless its rate is pinned, the bucket holds {@code limit} permits from
+     * now on, and refills in {@code periodNanos}.
      */
-    record TakePermits(int permits, int limit, long periodNanos, long maxWaitNanos) implements PermitOperation {}
+    record TakePermits(int permits, int limit, long periodNanos, long maxWaitNanos) implements LimiterOperation {}
+
+    /**
+     * Changes the size of a token bucket and the time in which it refills, without adding permits.
+     *
+     * @param isPinned whether this rate overrides the rates in later {@link TakePermits} requests
+     */
+    record SetRate(int limit, long periodNanos, boolean isPinned) implements LimiterOperation {}
+
+    /** Returns the pinned rate of a token bucket. Rejected if the rate is not pinned. */
+    record GetRate() implements LimiterOperation {}
 
     /** Stores the value if the key is absent. Otherwise returns the current value. */
     record PutIfAbsent(TypedValue value, long timeToLiveMillis) implements AtomicOperation {}

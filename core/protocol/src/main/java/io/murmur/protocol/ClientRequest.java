@@ -350,6 +350,11 @@ public sealed interface ClientRequest extends Message.Request {
         }
 
         @Override
+        public int sinceVersion() {
+            return operation.sinceVersion();
+        }
+
+        @Override
         public List<Key> orderingKeys() {
             return List.of(key);
         }

@@ -5,7 +5,6 @@ import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.lock.PermitResult;
-import io.murmur.protocol.lock.Permits;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.time.Duration;
@@ -34,8 +33,11 @@ final class LeaseTable {
     /** A queued claim loses its place if its client is silent for this long. */
     static final int QUEUE_TIMEOUT_MILLIS = 3000;
 
-    /** With this many claims, further clients poll without a place in the queue. */
-    static final int MAX_CLAIMS = 2 * Permits.MAX_SEMAPHORE_PERMITS;
+    /** With this many queued claims, further clients poll without a place in the queue. */
+    static final int MAX_QUEUED = 2000;
+
+    /** With this many holders, further claims wait. This bounds the size of a record. */
+    static final int MAX_HOLDERS = 10_000;
 
     private static final int MAX_CANCELLED = 32;
 
@@ -62,7 +64,9 @@ final class LeaseTable {
     /** The most recent claims that ended while an acquire request was in flight. */
     private final List<Long> cancelled = new ArrayList<>();
 
+    /** The limit of the latest acquire request. Each request is decided by its own limit. */
     private int limit;
+
     private long lastToken;
 
     /** Decodes a record, which is null if the key is absent, and removes the expired claims. */
@@ -92,9 +96,6 @@ final class LeaseTable {
         if (cancelled.contains(id)) {
             return finish(PermitResult.REJECTED);
         }
-        if (!claims.isEmpty() && limit != request.limit()) {
-            return finish(PermitOutcome.conflicting(limit + " permits", String.valueOf(request.limit())));
-        }
         limit = request.limit();
         Claim existing = claims.get(id);
         if (existing != null && existing.token() != QUEUED) {
@@ -106,7 +107,7 @@ final class LeaseTable {
             put(id, request.permits(), lastToken, request.leaseMillis());
             return finish(new PermitResult(true, lastToken));
         }
-        if (request.waitMillis() == 0 || claims.size() > MAX_CLAIMS) {
+        if (request.waitMillis() == 0 || claims.size() - holderCount() > MAX_QUEUED) {
             claims.remove(id);
         }
         return finish(PermitResult.REJECTED);
@@ -119,6 +120,15 @@ final class LeaseTable {
         }
         put(id, claim.permits(), claim.token(), claim.timeoutMillis());
         return finish(new PermitResult(true, claim.token()));
+    }
+
+    Update<PermitOutcome> downgrade(long id) {
+        claims.computeIfPresent(
+                id,
+                (same, claim) -> claim.token() == QUEUED
+                        ? claim
+                        : new Claim(1, claim.token(), claim.timeoutMillis(), claim.firstSeenNanos()));
+        return finish(new PermitResult(true, 0));
     }
 
     Update<PermitOutcome> release(ReleaseLease request) {
@@ -137,9 +147,18 @@ final class LeaseTable {
         claims.put(id, new Claim(permits, token, timeoutMillis, Map.of(now.clock(), now.nanos())));
     }
 
+    private int holderCount() {
+        int holders = 0;
+        for (Claim claim : claims.values()) {
+            holders += claim.token() == QUEUED ? 0 : 1;
+        }
+        return holders;
+    }
+
     /** Returns the longest prefix of the queue for which enough permits are free. */
     private List<Long> readyClaims() {
-        int free = limit;
+        long free = limit;
+        int maxReady = MAX_HOLDERS - holderCount();
         for (Claim claim : claims.values()) {
             free -= claim.token() == QUEUED ? 0 : claim.permits();
         }
@@ -147,7 +166,7 @@ final class LeaseTable {
         for (Map.Entry<Long, Claim> entry : claims.entrySet()) {
             if (entry.getValue().token() == QUEUED) {
                 free -= entry.getValue().permits();
-                if (free < 0) {
+                if (free < 0 || ready.size() >= maxReady) {
                     break;
                 }
                 ready.add(entry.getKey());
@@ -157,10 +176,7 @@ final class LeaseTable {
     }
 
     private Update<PermitOutcome> finish(PermitResult result) {
-        return finish(new PermitOutcome(result, null, readyClaims()));
-    }
-
-    private Update<PermitOutcome> finish(PermitOutcome outcome) {
+        PermitOutcome outcome = new PermitOutcome(result, null, readyClaims());
         byte[] encoded = encode();
         if (Arrays.equals(encoded, stored)) {
             return new Update.Keep<>(outcome);

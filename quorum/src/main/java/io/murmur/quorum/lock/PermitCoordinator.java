@@ -8,10 +8,15 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.DowngradeLease;
+import io.murmur.protocol.AtomicOperation.GetRate;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.AtomicOperation.RenewLease;
+import io.murmur.protocol.AtomicOperation.SetRate;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -59,10 +64,17 @@ public final class PermitCoordinator {
     /** Runs {@code operation}, which is the operation of {@code request}. */
     public void coordinate(ClientRequest.AtomicUpdate request, PermitOperation operation, Caller caller) {
         Key key = request.key();
-        CacheSettings cache = Caches.locks(context.environment().ring().current());
-        Failure rejection = Permits.isValid(key, operation) && request.level().equals(Consistency.SERIAL)
-                ? context.rejection(key, cache)
-                : new Failure.BadRequest("invalid key or parameters: " + operation + " on " + key);
+        Ring ring = context.environment().ring().current();
+        CacheSettings cache = Caches.locks(ring);
+        Failure rejection;
+        if (!Permits.isValid(key, operation) || !request.level().equals(Consistency.SERIAL)) {
+            rejection = new Failure.BadRequest("invalid key or parameters: " + operation + " on " + key);
+        } else if (ring.version() < Permits.requiredVersion(operation)) {
+            rejection = new Failure.BadRequest(
+                    ClusterVersion.notFinalized("this operation on " + key, Permits.requiredVersion(operation)));
+        } else {
+            rejection = context.rejection(key, cache);
+        }
         if (rejection != null) {
             caller.reject(key, rejection);
             return;
@@ -79,9 +91,10 @@ public final class PermitCoordinator {
                 operation instanceof AcquireLease acquire && acquire.waitMillis() > 0
                         ? polling(key, acquire, caller)
                         : caller);
-        // Operations on leases are idempotent, so only a limiter needs its retries deduplicated.
-        IdempotencyKey origin =
-                operation instanceof TakePermits ? context.times().markRetryIfDelayed(request.origin()) : null;
+        // The other operations are idempotent, so their retries need no deduplication.
+        IdempotencyKey origin = operation instanceof TakePermits || operation instanceof SetRate
+                ? context.times().markRetryIfDelayed(request.origin())
+                : null;
         Execution execution = new Execution(operation, trace);
         atomics.update(trace, plan, Consistency.SERIAL, execution, execution, origin);
     }
@@ -135,8 +148,11 @@ public final class PermitCoordinator {
             return switch (operation) {
                 case AcquireLease acquire -> new LeaseTable(stored, now).acquire(acquire);
                 case RenewLease renew -> new LeaseTable(stored, now).renew(renew.claim());
+                case DowngradeLease downgrade -> new LeaseTable(stored, now).downgrade(downgrade.claim());
                 case ReleaseLease release -> new LeaseTable(stored, now).release(release);
                 case TakePermits take -> new TokenBucket(stored, now).take(take);
+                case SetRate rate -> new TokenBucket(stored, now).setRate(rate);
+                case GetRate ignored -> new TokenBucket(stored, now).getRate();
             };
         }
 

@@ -12,25 +12,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of an operation on a lease table or token bucket.
  *
- * @param conflict the error message if the name is in use with other parameters, otherwise null
+ * @param error the reason why the request can never succeed, otherwise null
  * @param readyClaims the queued claims that can now acquire their permits
  */
-record PermitOutcome(PermitResult result, @Nullable String conflict, List<Long> readyClaims) {
+record PermitOutcome(PermitResult result, @Nullable String error, List<Long> readyClaims) {
     private static final int MAX_MESSAGE_BYTES = 1024;
 
-    /** Returns the outcome for a request whose parameters differ from those in use. */
-    static PermitOutcome conflicting(String current, String requested) {
-        return new PermitOutcome(
-                PermitResult.REJECTED,
-                "is in use with " + current + ", not " + requested
-                        + "; use the same limit in all clients, or a new name",
-                List.of());
+    static PermitOutcome of(PermitResult result) {
+        return new PermitOutcome(result, null, List.of());
     }
 
     ClientReply.Result toReply(Key key) {
-        return conflict == null
-                ? result.toReply()
-                : new ClientReply.Failed(new Failure.BadRequest(key + " " + conflict));
+        return error == null ? result.toReply() : new ClientReply.Failed(new Failure.BadRequest(key + " " + error));
     }
 
     /** Encodes the part of the outcome that a retried request needs. */
@@ -38,8 +31,8 @@ record PermitOutcome(PermitResult result, @Nullable String conflict, List<Long> 
         WireWriter out = new WireWriter();
         out.writeByte(result.isGranted() ? 1 : 0);
         out.writeLong(result.value());
-        if (conflict != null) {
-            out.writeText(conflict, MAX_MESSAGE_BYTES);
+        if (error != null) {
+            out.writeText(error, MAX_MESSAGE_BYTES);
         }
         return out.toByteArray();
     }

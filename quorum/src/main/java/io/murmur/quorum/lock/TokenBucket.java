@@ -1,7 +1,9 @@
 package io.murmur.quorum.lock;
 
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.AtomicOperation.SetRate;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.lock.PermitResult;
 import io.murmur.protocol.wire.WireReader;
@@ -9,7 +11,6 @@ import io.murmur.protocol.wire.WireWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +19,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A coordinator refills the bucket only for time that it has measured on its own monotonic clock. It assumes that
  * the permits granted by other coordinators in that time were taken at the end, so the computed level is never above
  * the level of an ideal bucket. The level is negative while callers wait for permits that they have reserved.
+ *
+ * <p>The rate is that of the latest request, unless it is pinned. A change of the rate never raises the level.
  */
 final class TokenBucket {
     /** How long a full bucket is kept. Only a larger jump of the cluster time refills a bucket early. */
     static final Duration RETENTION = Duration.ofDays(1);
 
     private static final byte FORMAT = 1;
+
+    /** The format of a record whose rate is pinned, since cluster version 5. Such a record does not expire. */
+    private static final byte PINNED_FORMAT = 2;
 
     /**
      * The level that one coordinator last computed.
@@ -39,12 +45,14 @@ final class TokenBucket {
 
     private int limit;
     private long periodNanos;
+    private boolean isPinned;
 
     /** Decodes a record, which is null if the key is absent. */
     TokenBucket(byte @Nullable [] stored, CoordinatorTime now) {
         this.now = now;
         if (stored != null) {
             WireReader in = new WireReader(stored, 1, stored.length);
+            isPinned = stored[0] == PINNED_FORMAT;
             limit = in.readInt();
             periodNanos = in.readVarint();
             while (in.remaining() > 0) {
@@ -55,34 +63,43 @@ final class TokenBucket {
     }
 
     Update<PermitOutcome> take(TakePermits request) {
-        double level = level();
-        if (limit != request.limit() || periodNanos != request.periodNanos()) {
-            if (level < limit) {
-                return finish(
-                        level,
-                        0,
-                        PermitOutcome.conflicting(
-                                rate(limit, periodNanos), rate(request.limit(), request.periodNanos())));
-            }
-            readings.clear();
-            limit = request.limit();
-            periodNanos = request.periodNanos();
-            level = limit;
+        double level = isPinned ? level() : changeRate(request.limit(), request.periodNanos());
+        if (request.permits() > Math.max(limit, request.limit())) {
+            String error = "holds at most " + limit + " permits, not " + request.permits() + "; request fewer permits";
+            return new Update.Keep<>(new PermitOutcome(PermitResult.REJECTED, error, List.of()));
         }
         long waitNanos = nanosToRefill(request.permits() - level);
-        boolean isGranted = waitNanos <= request.maxWaitNanos();
-        return finish(
-                level,
-                isGranted ? request.permits() : 0,
-                new PermitOutcome(new PermitResult(isGranted, waitNanos), null, List.of()));
+        PermitResult result = new PermitResult(waitNanos <= request.maxWaitNanos(), waitNanos);
+        if (!result.isGranted() && !readings.isEmpty() && readings.getFirst().clock() == now.clock()) {
+            return new Update.Keep<>(PermitOutcome.of(result));
+        }
+        return store(level, result.isGranted() ? request.permits() : 0, result);
     }
 
-    private static String rate(int permits, long nanos) {
-        return permits + " permits per " + TimeUnit.NANOSECONDS.toMillis(nanos) + " ms";
+    Update<PermitOutcome> setRate(SetRate request) {
+        isPinned = request.isPinned();
+        return store(changeRate(request.limit(), request.periodNanos()), 0, new PermitResult(true, 0));
+    }
+
+    Update<PermitOutcome> getRate() {
+        return new Update.Keep<>(
+                PermitOutcome.of(isPinned ? new PermitResult(true, periodNanos, limit) : PermitResult.REJECTED));
+    }
+
+    /** Switches to a rate, and returns the current level. A new bucket is full. */
+    private double changeRate(int newLimit, long newPeriodNanos) {
+        double level = readings.isEmpty() ? newLimit : Math.min(newLimit, level());
+        if (limit != newLimit || periodNanos != newPeriodNanos) {
+            // The time since these readings must not count at the new rate.
+            readings.clear();
+            limit = newLimit;
+            periodNanos = newPeriodNanos;
+        }
+        return level;
     }
 
     private double level() {
-        double level = readings.isEmpty() ? limit : readings.getFirst().level();
+        double level = readings.getFirst().level();
         for (Reading reading : readings) {
             if (reading.clock() == now.clock()) {
                 double refill = (double) (now.nanos() - reading.nanos()) * limit / periodNanos;
@@ -96,10 +113,7 @@ final class TokenBucket {
         return (long) Math.ceil(Math.max(0, permits) * periodNanos / limit);
     }
 
-    private Update<PermitOutcome> finish(double level, int taken, PermitOutcome outcome) {
-        if (taken == 0 && readings.getFirst().clock() == now.clock()) {
-            return new Update.Keep<>(outcome);
-        }
+    private Update<PermitOutcome> store(double level, int taken, PermitResult result) {
         readings.removeIf(reading -> reading.clock() == now.clock());
         readings.replaceAll(it -> new Reading(it.clock(), it.nanos(), it.level(), it.takenSince() + taken));
         readings.addFirst(new Reading(now.clock(), now.nanos(), level - taken, 0));
@@ -107,12 +121,13 @@ final class TokenBucket {
             readings.removeLast();
         }
         Duration ttl = RETENTION.plusNanos(nanosToRefill(limit - level + taken));
-        return new Update.Put<>(TypedValue.string(encode()), now.wallMillis() + ttl.toMillis(), outcome);
+        long expiresAtMillis = isPinned ? Cell.NEVER : now.wallMillis() + ttl.toMillis();
+        return new Update.Put<>(TypedValue.string(encode()), expiresAtMillis, PermitOutcome.of(result));
     }
 
     private byte[] encode() {
         WireWriter out = new WireWriter();
-        out.writeByte(FORMAT);
+        out.writeByte(isPinned ? PINNED_FORMAT : FORMAT);
         out.writeInt(limit);
         out.writeVarint(periodNanos);
         for (Reading reading : readings) {

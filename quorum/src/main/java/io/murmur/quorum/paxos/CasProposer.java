@@ -247,7 +247,7 @@ final class CasProposer implements PendingOperation {
         }
         queue.onRoundStart();
         PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
-        isFollowUp = prepared != null;
+        isFollowUp = prepared != null && prepared.isBusy();
         if (prepared != null
                 && doubts.isEmpty()
                 && queue.canUsePreparedBallot(prepared)
@@ -733,7 +733,8 @@ final class CasProposer implements PendingOperation {
                                     accepted.next(),
                                     round.plan().epoch(),
                                     level,
-                                    true));
+                                    true,
+                                    isFollowUp || accepted.next() == null));
         }
         complete(
                 accepted.operations(),

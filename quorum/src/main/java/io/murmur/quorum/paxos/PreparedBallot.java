@@ -19,8 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param level the level that this majority meets
  * @param isPromisedAhead whether the ballot was promised as part of an accept request, in which case replicas reject it
  *     for operation ids that they already know; otherwise only operations without an id may use it
+ * @param isBusy false if the ballot was only prepared because the first operation in a while announced a follow-up, as
+ *     the acquisition of a lock does. That follow-up is no reason to expect a third operation
  */
-record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Consistency level, boolean isPromisedAhead) {
+record PreparedBallot(
+        Cell cell, @Nullable Version next, long epoch, Consistency level, boolean isPromisedAhead, boolean isBusy) {
 
     /** Maximum age at which a prepared ballot is still tried. */
     static final long MAX_AGE_MILLIS = 10_000;
@@ -71,7 +74,7 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Consistency
          */
         void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch, Consistency level) {
             if (held != null) {
-                put(key, new PreparedBallot(held, ballot, epoch, level, false));
+                put(key, new PreparedBallot(held, ballot, epoch, level, false, true));
             }
         }
 

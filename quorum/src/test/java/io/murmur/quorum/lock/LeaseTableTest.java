@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
+import io.murmur.protocol.lock.Permits;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -62,18 +65,50 @@ class LeaseTableTest {
     }
 
     @Test
-    void limitChangesOnlyWithoutHolders() {
-        acquire(1, 1, 2, 0);
-        assertThat(acquire(2, 1, 5, 0).conflict()).contains("2 permits, not 5");
+    void eachRequestIsDecidedByItsOwnLimit() {
+        acquire(1, 2, 2, 0);
 
-        millis += LEASE_MILLIS;
+        assertThat(acquire(2, 2, 5, 0).result().isGranted()).isTrue();
+        assertThat(acquire(3, 1, 2, 0).result().isGranted()).isFalse();
+        assertThat(acquire(4, 2, 5, 0).result().isGranted()).isFalse();
+        assertThat(acquire(5, 1, 5, 0).result().isGranted()).isTrue();
+    }
 
-        assertThat(acquire(2, 5, 5, 0).result().isGranted()).isTrue();
+    @Test
+    void downgradeWakesTheReadersAheadOfTheNextWriter() {
+        int all = Permits.READ_WRITE_PERMITS;
+        acquire(1, all, all, 0);
+        acquire(2, 1, all, 100);
+        acquire(3, 1, all, 100);
+        acquire(4, all, all, 100);
+        acquire(5, 1, all, 100);
+
+        assertThat(commit(table().downgrade(4)).readyClaims()).isEmpty();
+        assertThat(commit(table().downgrade(1)).readyClaims()).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void holdersAreBoundedAndLeaveCapacityForTheQueue() {
+        int all = Permits.READ_WRITE_PERMITS;
+        acquire(0, 1, all, 0);
+        // The record ends with its claims, each of which starts with its id.
+        byte[] one = Objects.requireNonNull(stored);
+        acquire(1, 1, all, 0);
+        int claimBytes = Objects.requireNonNull(stored).length - one.length;
+        ByteBuffer full = ByteBuffer.allocate(one.length + (LeaseTable.MAX_HOLDERS - 1) * claimBytes)
+                .put(one);
+        for (long claim = 1; full.hasRemaining(); claim++) {
+            full.putLong(claim).put(one, one.length - claimBytes + Long.BYTES, claimBytes - Long.BYTES);
+        }
+        stored = full.array();
+
+        assertThat(acquire(-1, 1, all, 100).result().isGranted()).isFalse();
+        assertThat(release(0).readyClaims()).containsExactly(-1L);
     }
 
     @Test
     void queueIsBounded() {
-        for (int claim = 0; claim < LeaseTable.MAX_CLAIMS; claim++) {
+        for (int claim = 0; claim <= LeaseTable.MAX_QUEUED; claim++) {
             acquire(claim, 1, 1, 100);
         }
         assertThat(table().acquire(new AcquireLease(-1, 1, 1, LEASE_MILLIS, 100)))

@@ -3,6 +3,8 @@ package io.murmur.quorum.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.model.Cell;
+import io.murmur.protocol.AtomicOperation.SetRate;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.lock.PermitResult;
 import java.util.SplittableRandom;
@@ -64,16 +66,57 @@ class TokenBucketTest {
     }
 
     @Test
-    void rateChangesOnlyWhenTheBucketIsFull() {
-        TakePermits faster = new TakePermits(20, 20, SECOND, 0);
+    void timeBeforeAChangeOfTheRateCountsAtTheOldRate() {
+        take(2, 1, 0);
+        take(1, 9, 0);
+        nanos += SECOND / 10;
+
+        commit(bucket(1).setRate(new SetRate(1000, SECOND, true)));
+
+        assertThat(take(2, 2, 0)).isEqualTo(new PermitResult(false, SECOND / 1000));
+    }
+
+    @Test
+    void smallerBucketLosesItsSurplusAndLetsLargeRequestsWait() {
         take(1, 1, 0);
 
-        PermitOutcome conflict = commit(bucket(2).take(faster));
-        nanos += SECOND;
+        commit(bucket(1).setRate(new SetRate(2, SECOND, true)));
 
-        assertThat(conflict.conflict()).contains("10 permits per 1000 ms, not 20 permits");
-        assertThat(PermitOutcome.decode(conflict.encode())).isEqualTo(conflict);
-        assertThat(commit(bucket(2).take(faster)).result().isGranted()).isTrue();
+        assertThat(take(1, 4, 0)).isEqualTo(new PermitResult(false, SECOND));
+        assertThat(take(1, 4, SECOND)).isEqualTo(new PermitResult(true, SECOND));
+    }
+
+    @Test
+    void recordExpiresOnlyWhileItsRateIsNotPinned() {
+        commit(bucket(1).setRate(new SetRate(2, SECOND, true)));
+        take(1, 1, 0);
+        assertThat(expiresAtMillis).isEqualTo(Cell.NEVER);
+        assertThat(commit(bucket(2).getRate()).result()).isEqualTo(new PermitResult(true, SECOND, 2));
+
+        commit(bucket(1).setRate(new SetRate(2, SECOND, false)));
+
+        assertThat(expiresAtMillis)
+                .isEqualTo(TokenBucket.RETENTION.plusMillis(500).toMillis());
+        assertThat(commit(bucket(2).getRate()).result().isGranted()).isFalse();
+    }
+
+    @Test
+    void rejectedRequestStillAppliesItsRate() {
+        TakePermits faster = new TakePermits(1, 1000, SECOND, 0);
+        take(1, 10, 0);
+
+        assertThat(commit(bucket(1).take(faster)).result().isGranted()).isFalse();
+        nanos += SECOND / 1000;
+
+        assertThat(commit(bucket(1).take(faster)).result().isGranted()).isTrue();
+    }
+
+    @Test
+    void requestAboveBothSizesIsAnErrorThatRetriesGetToo() {
+        PermitOutcome outcome = commit(bucket(1).take(new TakePermits(11, 10, SECOND, SECOND)));
+
+        assertThat(outcome.error()).contains("at most 10 permits, not 11");
+        assertThat(PermitOutcome.decode(outcome.encode())).isEqualTo(outcome);
     }
 
     private PermitResult take(int clock, int permits, long maxWaitNanos) {

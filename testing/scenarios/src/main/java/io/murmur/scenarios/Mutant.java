@@ -76,9 +76,11 @@ import io.murmur.model.ring.RingPlanner;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.DowngradeLease;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.AtomicOperation.RenewLease;
+import io.murmur.protocol.AtomicOperation.SetRate;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Invalidations;
@@ -452,6 +454,53 @@ enum Mutant {
                             change,
                             change.key(),
                             new AcquireLease(it.claim(), 1, it.limit(), it.leaseMillis(), it.waitMillis()))
+                    : request;
+        }
+    },
+
+    /** A writer leaves one permit of a read-write lock, which a reader can take. */
+    WRITER_ADMITS_A_READER(Scenario.LOCKS) {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.AtomicUpdate change
+                            && change.operation() instanceof AcquireLease it
+                            && it.permits() == Permits.READ_WRITE_PERMITS
+                    ? rewritten(
+                            change,
+                            change.key(),
+                            new AcquireLease(
+                                    it.claim(), it.permits() - 1, it.limit(), it.leaseMillis(), it.waitMillis()))
+                    : request;
+        }
+    },
+
+    /** A downgrade releases the write lock without keeping the read lock. */
+    DOWNGRADE_RELEASES_LOCK("LockRulesTest#killsMutantThatReleasesOnDowngrade") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.AtomicUpdate change
+                            && change.operation() instanceof DowngradeLease it
+                    ? rewritten(change, change.key(), new ReleaseLease(it.claim(), false))
+                    : request;
+        }
+    },
+
+    /** A limiter's new rate lasts only until the next request of a handle with another rate. */
+    HANDLE_OVERRIDES_SET_RATE("LockRulesTest#killsMutantThatDoesNotPinTheRate") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof SetRate it
+                    ? rewritten(change, change.key(), new SetRate(it.limit(), it.periodNanos(), false))
+                    : request;
+        }
+    },
+
+    /** Each configured rate of a limiter has its own bucket, so a change of the rate allows a burst. */
+    BUCKET_PER_RATE("LockRulesTest#killsMutantWithABucketPerRate") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.AtomicUpdate change && change.operation() instanceof TakePermits it
+                    ? rewritten(change, Permits.limiterKey(String.valueOf(it.limit())), it)
                     : request;
         }
     },

@@ -12,8 +12,10 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.DowngradeLease;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
+import io.murmur.protocol.AtomicOperation.SetRate;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -41,6 +43,9 @@ class LockRulesTest {
     private static final NodeId B = new NodeId(2, 2);
     private static final NodeId C = new NodeId(3, 3);
     private static final Key LOCK = Permits.lockKey("lock");
+    private static final Key READ_WRITE_LOCK = Permits.readWriteLockKey("lock");
+    private static final Key LIMITER = Permits.limiterKey("limiter");
+    private static final long YEAR_NANOS = Duration.ofDays(365).toNanos();
     private static final int LEASE_SECONDS = 30;
     private static final long FIVE_HOURS = Duration.ofHours(5).toMillis();
 
@@ -61,14 +66,14 @@ class LockRulesTest {
     @Test
     void jumpOfTheClusterTimeDoesNotRefillALimiter() {
         Cluster cluster = new Cluster();
-        Key limiter = Permits.limiterKey("limiter");
+
         TakePermits take = new TakePermits(1, 1, Duration.ofMinutes(1).toNanos(), 0);
-        assertThat(cluster.await(cluster.send(A, limiter, take)).isGranted()).isTrue();
+        assertThat(cluster.await(cluster.send(A, LIMITER, take)).isGranted()).isTrue();
 
         cluster.skewAll(FIVE_HOURS);
 
         for (NodeId node : List.of(A, B, C)) {
-            assertThat(cluster.await(cluster.send(node, limiter, take)).isGranted())
+            assertThat(cluster.await(cluster.send(node, LIMITER, take)).isGranted())
                     .as("second permit")
                     .isFalse();
         }
@@ -141,6 +146,68 @@ class LockRulesTest {
     }
 
     @Test
+    void readersDoNotOvertakeAWaitingWriter() {
+        Cluster cluster = new Cluster();
+        assertThat(cluster.tryReadWrite(A, 1, 1, 0)).isTrue();
+        assertThat(cluster.tryReadWrite(B, 2, 1, 0)).isTrue();
+
+        assertThat(cluster.tryReadWrite(A, 3, Permits.READ_WRITE_PERMITS, 1)).isFalse();
+
+        assertThat(cluster.tryReadWrite(C, 4, 1, 0)).as("overtaking").isFalse();
+    }
+
+    @Test
+    void downgradeAdmitsReadersButNoWriter() {
+        Cluster cluster = new Cluster();
+        assertThat(cluster.tryReadWrite(A, 1, Permits.READ_WRITE_PERMITS, 0)).isTrue();
+        assertThat(cluster.tryReadWrite(B, 2, 1, 0)).isFalse();
+
+        cluster.await(cluster.send(A, READ_WRITE_LOCK, new DowngradeLease(1)));
+
+        assertThat(cluster.tryReadWrite(B, 3, Permits.READ_WRITE_PERMITS, 0))
+                .as("second writer")
+                .isFalse();
+        // A delayed duplicate of the first request must not undo the downgrade.
+        cluster.tryReadWrite(C, 1, Permits.READ_WRITE_PERMITS, 0);
+        assertThat(cluster.tryReadWrite(B, 4, 1, 0)).isTrue();
+    }
+
+    @Test
+    void clientsWithDifferentRatesShareOneBucket() {
+        Cluster cluster = new Cluster();
+        assertThat(cluster.take(A, 2, 2).isGranted()).isTrue();
+
+        assertThat(cluster.take(A, 1, 100).isGranted()).as("burst").isFalse();
+        assertThat(cluster.take(B, 1, 2).isGranted()).as("burst").isFalse();
+    }
+
+    @Test
+    void setRateOverridesAllHandlesAndNeverExpires() {
+        Cluster cluster = new Cluster();
+        cluster.await(cluster.send(A, LIMITER, new SetRate(1, YEAR_NANOS, true)));
+        assertThat(cluster.take(B, 1, 1000).isGranted()).isTrue();
+
+        cluster.skewAll(Duration.ofDays(800).toMillis());
+
+        assertThat(cluster.take(C, 1, 1000).value()).as("wait").isGreaterThan(YEAR_NANOS / 2);
+    }
+
+    @Test
+    void killsMutantThatReleasesOnDowngrade() {
+        assertKilled(Mutant.DOWNGRADE_RELEASES_LOCK, this::downgradeAdmitsReadersButNoWriter, "second writer");
+    }
+
+    @Test
+    void killsMutantWithABucketPerRate() {
+        assertKilled(Mutant.BUCKET_PER_RATE, this::clientsWithDifferentRatesShareOneBucket, "burst");
+    }
+
+    @Test
+    void killsMutantThatDoesNotPinTheRate() {
+        assertKilled(Mutant.HANDLE_OVERRIDES_SET_RATE, this::setRateOverridesAllHandlesAndNeverExpires, "wait");
+    }
+
+    @Test
     void killsMutantThatExpiresPermitsByClusterTime() {
         assertKilled(Mutant.EXPIRE_PERMITS_BY_CLUSTER_TIME, this::leaseSurvivesAJumpOfTheClusterTime, "second holder");
         assertKilled(
@@ -158,6 +225,7 @@ class LockRulesTest {
     @Test
     void killsMutantThatSkipsTheQueue() {
         assertKilled(Mutant.SKIP_LOCK_QUEUE, this::releaseWakesTheFirstWaiterAndNobodyOvertakesIt, "overtaking");
+        assertKilled(Mutant.SKIP_LOCK_QUEUE, this::readersDoNotOvertakeAWaitingWriter, "overtaking");
     }
 
     @Test
@@ -213,6 +281,16 @@ class LockRulesTest {
 
         PermitResult tryLock(NodeId node, long claim) {
             return await(send(node, LOCK, new AcquireLease(claim, 1, 1, LEASE_SECONDS * 1000, 0)));
+        }
+
+        boolean tryReadWrite(NodeId node, long claim, int permits, int waitMillis) {
+            AcquireLease acquire =
+                    new AcquireLease(claim, permits, Permits.READ_WRITE_PERMITS, LEASE_SECONDS * 1000, waitMillis);
+            return await(send(node, READ_WRITE_LOCK, acquire)).isGranted();
+        }
+
+        PermitResult take(NodeId node, int permits, int permitsPerYear) {
+            return await(send(node, LIMITER, new TakePermits(permits, permitsPerYear, YEAR_NANOS, 0)));
         }
 
         void unlock(NodeId node, long claim) {

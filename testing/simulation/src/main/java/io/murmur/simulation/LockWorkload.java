@@ -3,35 +3,67 @@ package io.murmur.simulation;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
+import io.murmur.protocol.AtomicOperation.SetRate;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.lock.LeaseClaim;
 import io.murmur.protocol.lock.LeaseClaim.Reply;
+import io.murmur.protocol.lock.LeaseQueue;
 import io.murmur.protocol.lock.PermitResult;
 import io.murmur.protocol.lock.Permits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that contend for a lock, a semaphore and a rate limiter, using the production {@link LeaseClaim}. They are
- * paused beyond their leases, abandon permits and cancel their waits.
+ * Clients that contend for a lock, a read-write lock, a semaphore and a rate limiter, using the production {@link
+ * LeaseQueue}. They are paused beyond their leases, abandon permits, cancel their waits and change the limiter's rate.
  *
- * <p>Valid leases must never exceed the number of permits, the lock's tokens must increase, and the limiter must keep
- * its limit in every interval. After the faults end, all permits must be available again.
+ * <p>Valid leases must never exceed the number of permits, so no writer overlaps another holder. Fencing tokens must
+ * increase, and the limiter must keep its limit in every interval. After the faults end, all permits must be available
+ * again.
  */
 public final class LockWorkload extends AbstractWorkload {
     private static final long SECOND = 1_000_000_000;
     private static final int LEASE_MILLIS = 1500;
-    private static final int PERMITS_PER_SECOND = 3;
+    private static final int MAX_PERMITS_PER_SECOND = 4;
+
     private static final Key LIMITER = Permits.limiterKey("limiter");
 
-    /** A lock or semaphore, with the claims that may hold it. */
-    private record Resource(Key key, int limit, List<Acquisition> holders) {}
+    /** A lock or semaphore, with the acquisitions that may hold it. */
+    private static final class Resource {
+        private final Key key;
+        private final int limit;
+        private final List<Acquisition> holders = new ArrayList<>();
+        private final Map<RetryingClient, LeaseQueue> queues = new HashMap<>();
+        private long lastToken;
+
+        /** The token of the last holder of all permits. */
+        private long lastExclusiveToken;
+
+        Resource(Key key, int limit) {
+            this.key = key;
+            this.limit = limit;
+        }
+    }
+
+    /** A change of the limiter's rate. One that has failed may take effect at any later time. */
+    private static final class RateChange {
+        private final long sentNanos;
+        private final int permitsPerSecond;
+        private long acknowledgedNanos = Long.MAX_VALUE;
+
+        RateChange(long sentNanos, int permitsPerSecond) {
+            this.sentNanos = sentNanos;
+            this.permitsPerSecond = permitsPerSecond;
+        }
+    }
 
     /** Permits of the limiter, which became usable at some time in an interval. */
     private record Grant(long fromNanos, long toNanos, int permits) {}
@@ -42,10 +74,11 @@ public final class LockWorkload extends AbstractWorkload {
     /** The fraction of requests that go to a random node instead of the first one. */
     private final double strayFraction;
 
-    private final Resource lock = new Resource(Permits.lockKey("lock"), 1, new ArrayList<>());
-    private final Resource semaphore = new Resource(Permits.semaphoreKey("semaphore"), 3, new ArrayList<>());
+    private final Resource lock = new Resource(Permits.lockKey("lock"), 1);
+    private final Resource readWriteLock = new Resource(Permits.readWriteLockKey("lock"), Permits.READ_WRITE_PERMITS);
+    private final Resource semaphore = new Resource(Permits.semaphoreKey("semaphore"), 3);
     private final List<Grant> grants = new ArrayList<>();
-    private long lastToken;
+    private final List<RateChange> rateChanges = new ArrayList<>();
     private long endNanos;
 
     public LockWorkload(Context context) {
@@ -58,12 +91,29 @@ public final class LockWorkload extends AbstractWorkload {
     @Override
     public void start() {
         endNanos = world.nowNanos() + durationNanos;
+        RateChange initial = new RateChange(Long.MIN_VALUE, MAX_PERMITS_PER_SECOND);
+        initial.acknowledgedNanos = Long.MIN_VALUE;
+        rateChanges.add(initial);
         for (int number = 1; number <= clientCount; number++) {
             RetryingClient client = new RetryingClient(
                     world, number, () -> choose(context.coordinators().get()));
-            repeat(client, onDone -> contend(client, lock, onDone));
-            repeat(client, onDone -> contend(client, semaphore, onDone));
-            repeat(client, onDone -> take(client, onDone));
+            // As in a rolling deployment, the clients are configured with two rates.
+            int ownRate = MAX_PERMITS_PER_SECOND - number % 2;
+            repeat(client, onDone -> contend(client, lock, 1, onDone));
+            repeat(client, onDone -> contend(client, semaphore, random.nextInt(semaphore.limit) + 1, onDone));
+            for (int thread = 0; thread < (number == 1 ? 4 : 1); thread++) {
+                repeat(
+                        client,
+                        onDone -> contend(
+                                client, readWriteLock, random.nextInt(4) == 0 ? readWriteLock.limit : 1, onDone));
+            }
+            repeat(client, onDone -> {
+                if (random.nextInt(8 * clientCount) == 0) {
+                    changeRate(client, onDone);
+                } else {
+                    take(client, ownRate, onDone);
+                }
+            });
         }
     }
 
@@ -83,12 +133,12 @@ public final class LockWorkload extends AbstractWorkload {
         }
     }
 
-    private void contend(RetryingClient client, Resource resource, Runnable onDone) {
-        Acquisition acquisition = new Acquisition(client, resource, random.nextInt(resource.limit()) + 1, onDone);
-        acquisition.claim.acquire(world.nowNanos() + (random.nextBoolean() ? 0 : random.nextLong(4 * SECOND)));
+    private void contend(RetryingClient client, Resource resource, int permits, Runnable onDone) {
+        Acquisition acquisition = new Acquisition(client, resource, permits, onDone);
+        acquisition.queued.start(world.nowNanos() + (random.nextBoolean() ? 0 : random.nextLong(4 * SECOND)));
         switch (random.nextInt(25)) {
             case 0 -> pause(client);
-            case 1, 2 -> acquisition.claim.release(onDone);
+            case 1, 2 -> acquisition.release();
             default -> {}
         }
     }
@@ -114,11 +164,38 @@ public final class LockWorkload extends AbstractWorkload {
         client.pause(Duration.ofMillis(random.nextInt(2 * LEASE_MILLIS)));
     }
 
-    private void take(RetryingClient client, Runnable onDone) {
+    private void changeRate(RetryingClient client, Runnable onDone) {
+        boolean isPinned = random.nextInt(4) > 0;
+        RateChange change = new RateChange(world.nowNanos(), isPinned ? random.nextInt(1, 4) : MAX_PERMITS_PER_SECOND);
+        rateChanges.add(change);
+        submit(client, LIMITER, new SetRate(change.permitsPerSecond, SECOND, isPinned), reply -> {
+            if (reply instanceof Reply.Decided) {
+                world.count("rate changes");
+                change.acknowledgedNanos = world.nowNanos();
+            }
+            onDone.run();
+        });
+    }
+
+    /** Returns the highest rate that may have applied at some time in an interval. */
+    private int maxRate(long fromNanos, long toNanos) {
+        long supersededNanos = rateChanges.stream()
+                .filter(change -> change.acknowledgedNanos < fromNanos)
+                .mapToLong(change -> change.sentNanos)
+                .max()
+                .orElseThrow();
+        return rateChanges.stream()
+                .filter(change -> change.sentNanos <= toNanos && change.acknowledgedNanos >= supersededNanos)
+                .mapToInt(change -> change.permitsPerSecond)
+                .max()
+                .orElseThrow();
+    }
+
+    private void take(RetryingClient client, int ownRate, Runnable onDone) {
         long sentNanos = world.nowNanos();
         int permits = random.nextInt(1, 3);
         long maxWaitNanos = random.nextInt(4) == 0 ? SECOND / 2 : 0;
-        submit(client, LIMITER, new TakePermits(permits, PERMITS_PER_SECOND, SECOND, maxWaitNanos), reply -> {
+        submit(client, LIMITER, new TakePermits(permits, ownRate, SECOND, maxWaitNanos), reply -> {
             if (reply instanceof Reply.Decided(PermitResult result, boolean ignored)) {
                 world.count(result.isGranted() ? "limiter grants" : "limiter rejections");
                 if (result.isGranted()) {
@@ -132,18 +209,16 @@ public final class LockWorkload extends AbstractWorkload {
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
         RetryingClient auditor = new RetryingClient(world, 0, () -> choose(coordinators));
-        for (Resource resource : List.of(lock, semaphore)) {
+        for (Resource resource : List.of(lock, readWriteLock, semaphore)) {
             running++;
-            resource.holders().clear();
-            Acquisition all = new Acquisition(auditor, resource, resource.limit(), () -> {
+            resource.holders.clear();
+            Acquisition all = new Acquisition(auditor, resource, resource.limit, () -> {
                 running--;
-                if (resource.holders().isEmpty()) {
-                    world.violation(new Violation(
-                            "after faults end, all permits return",
-                            resource.key().toString()));
+                if (resource.holders.isEmpty()) {
+                    world.violation(new Violation("after faults end, all permits return", resource.key.toString()));
                 }
             });
-            all.claim.acquire(world.nowNanos() + 20 * SECOND);
+            all.queued.start(world.nowNanos() + 20 * SECOND);
         }
     }
 
@@ -155,7 +230,8 @@ public final class LockWorkload extends AbstractWorkload {
             for (Grant last : grants) {
                 if (last.fromNanos() >= first.fromNanos()) {
                     permits += last.permits();
-                    if (permits * SECOND > PERMITS_PER_SECOND * (SECOND + last.toNanos() - first.fromNanos())) {
+                    int rate = maxRate(first.fromNanos(), last.toNanos());
+                    if (permits * SECOND > rate * (SECOND + last.toNanos() - first.fromNanos())) {
                         return List.of(new Violation(
                                 "a limiter keeps its limit", permits + " permits from " + first + " to " + last));
                     }
@@ -167,24 +243,39 @@ public final class LockWorkload extends AbstractWorkload {
 
     @Override
     public String toString() {
-        return clientCount + " clients of a lock, a semaphore and a limiter for " + durationNanos / SECOND + " s";
+        return clientCount + " clients of two locks, a semaphore and a limiter for " + durationNanos / SECOND + " s";
     }
 
     /** Acquires permits, checks the invariants, holds the permits for a while, and releases or abandons them. */
-    private final class Acquisition implements LeaseClaim.Host {
+    private final class Acquisition implements LeaseClaim.Host, LeaseClaim.Listener {
         private final RetryingClient client;
         private final Resource resource;
-        private final int permits;
-        private final Runnable onDone;
-        private final LeaseClaim claim;
+        private final LeaseQueue queue;
+        private final LeaseQueue.Acquisition queued;
+        private int permits;
+        private @Nullable Runnable onDone;
 
         Acquisition(RetryingClient client, Resource resource, int permits, Runnable onDone) {
             this.client = client;
             this.resource = resource;
             this.permits = permits;
             this.onDone = onDone;
-            this.claim = new LeaseClaim(
-                    this, random.nextLong(), new LeaseClaim.Terms(permits, resource.limit(), LEASE_MILLIS, true));
+            this.queue = resource.queues.computeIfAbsent(client, same -> new LeaseQueue(random::nextLong, () -> {}));
+            boolean isReader = resource.equals(readWriteLock) && permits == 1;
+            this.queued = queue.newAcquisition(
+                    this, this, new LeaseClaim.Terms(permits, resource.limit, LEASE_MILLIS, true, isReader));
+        }
+
+        void release() {
+            queued.release(this::finish);
+        }
+
+        private void finish() {
+            Runnable callback = onDone;
+            onDone = null;
+            if (callback != null) {
+                callback.run();
+            }
         }
 
         @Override
@@ -199,15 +290,22 @@ public final class LockWorkload extends AbstractWorkload {
 
         @Override
         public void send(PermitOperation operation, Consumer<Reply> callback) {
-            submit(client, resource.key(), operation, callback);
+            submit(client, resource.key, operation, callback);
         }
 
         @Override
         public void onAcquired(long token) {
             world.count("leases acquired");
             checkInvariants(token);
+            if (permits == Permits.READ_WRITE_PERMITS && random.nextBoolean()) {
+                world.count("downgrades");
+                permits = 1;
+                queued.downgrade(() -> {});
+                holdForAtMost(2 * SECOND);
+                return;
+            }
             switch (random.nextInt(16)) {
-                case 0 -> claim.abandon(onDone);
+                case 0 -> queue.abandon(() -> new IllegalStateException("closed"), this::finish);
                 case 1, 2 -> {
                     pause(client);
                     holdForAtMost(SECOND);
@@ -218,31 +316,32 @@ public final class LockWorkload extends AbstractWorkload {
         }
 
         private void holdForAtMost(long nanos) {
-            client.schedule(random.nextLong(nanos), () -> claim.release(onDone));
+            client.schedule(random.nextLong(nanos), this::release);
         }
 
         private void checkInvariants(long token) {
-            resource.holders().removeIf(holder -> !holder.claim.isValid());
-            resource.holders().add(this);
-            int held = resource.holders().stream()
-                    .mapToInt(holder -> holder.permits)
+            resource.holders.removeIf(holder -> !holder.queued.isValid());
+            resource.holders.add(this);
+            long held = resource.holders.stream()
+                    .mapToLong(holder -> holder.permits)
                     .sum();
-            if (held > resource.limit()) {
-                world.violation(new Violation(
-                        "valid leases do not exceed the permits", held + " permits of " + resource.key()));
+            if (held > resource.limit) {
+                world.violation(
+                        new Violation("valid leases do not exceed the permits", held + " permits of " + resource.key));
             }
-            if (resource.limit() == 1) {
-                if (token <= lastToken) {
-                    world.violation(new Violation("fencing tokens increase", token + " follows " + lastToken));
-                }
-                lastToken = token;
+            boolean isExclusive = permits == resource.limit;
+            long excluded = isExclusive ? resource.lastToken : resource.lastExclusiveToken;
+            if (token <= excluded) {
+                world.violation(new Violation("fencing tokens increase", token + " follows " + excluded));
             }
+            resource.lastToken = Math.max(resource.lastToken, token);
+            resource.lastExclusiveToken = isExclusive ? token : resource.lastExclusiveToken;
         }
 
         @Override
         public void onNotAcquired(@Nullable RuntimeException failure) {
             world.count("leases not acquired");
-            onDone.run();
+            finish();
         }
 
         @Override

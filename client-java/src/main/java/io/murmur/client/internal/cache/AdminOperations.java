@@ -8,11 +8,13 @@ import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.options.DefaultCacheOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Clock;
-import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.ManageCache.Action;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 
 /** Sends the requests that create, alter, drop and list caches. Methods block. Thread-safe. */
 public final class AdminOperations {
@@ -34,19 +36,28 @@ public final class AdminOperations {
     }
 
     public List<CacheDescription> list() {
-        PendingCall call = submit(Action.LIST, "default", List.of(), requestTimeout);
-        return CacheCodec.caches(Futures.await(call.reply()), call);
+        return execute("listCaches", Action.LIST, "default", List.of(), CacheCodec::caches);
     }
 
     /** Creates, alters or drops a cache, and returns whether anything changed. */
-    public boolean change(Action action, String name, CacheOptions options) {
-        PendingCall call = submit(
-                action, CacheNames.check(name), DefaultCacheOptions.of(options).assignments(), MANAGE_TIMEOUT);
-        Result result = CacheCodec.one(Futures.await(call.reply())).result();
-        return CacheCodec.changed(CacheCodec.succeeded(result, null, call)).applied();
+    public boolean change(String operation, Action action, String name, CacheOptions options) {
+        List<String> settings = DefaultCacheOptions.of(options).assignments();
+        return execute(
+                operation,
+                action,
+                CacheNames.check(name),
+                settings,
+                (reply, call) -> CacheCodec.changed(
+                                CacheCodec.succeeded(CacheCodec.one(reply).result(), null, call))
+                        .applied());
     }
 
-    private PendingCall submit(Action action, String name, List<String> settings, Duration timeout) {
+    private <T> T execute(
+            String operation,
+            Action action,
+            String name,
+            List<String> settings,
+            BiFunction<ClientReply, PendingCall, T> decode) {
         router.checkBlockingAllowed();
         boolean isWrite = action != Action.LIST;
         PendingCall call = new PendingCall(
@@ -55,8 +66,10 @@ public final class AdminOperations {
                         new ClientRequest.ManageCache(id, epoch, deadline, action, name, settings),
                 isWrite,
                 isWrite,
-                clock.monotonicNanos() + timeout.toNanos());
+                clock.monotonicNanos() + (isWrite ? MANAGE_TIMEOUT : requestTimeout).toNanos());
+        CompletableFuture<T> result = router.observed(
+                operation, isWrite ? name : "*", call.reply().thenApply(reply -> decode.apply(reply, call)));
         router.submit(call);
-        return call;
+        return Futures.await(result);
     }
 }

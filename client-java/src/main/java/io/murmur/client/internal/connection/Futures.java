@@ -4,6 +4,7 @@ import io.murmur.client.MurmurException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 
 /** Waits for the results of requests. */
 public final class Futures {
@@ -13,12 +14,27 @@ public final class Futures {
     public static void forwardFailure(CompletableFuture<?> step, CompletableFuture<?> operation) {
         step.whenComplete((result, failure) -> {
             if (failure != null) {
-                operation.completeExceptionally(
-                        failure instanceof CompletionException && failure.getCause() != null
-                                ? failure.getCause()
-                                : failure);
+                operation.completeExceptionally(unwrap(failure));
             }
         });
+    }
+
+    /** Completes {@code target} on an executor with the outcome of {@code source}, whose failure it unwraps. */
+    public static <T> void forward(CompletableFuture<T> source, CompletableFuture<T> target, Executor executor) {
+        source.whenCompleteAsync(
+                (result, failure) -> {
+                    if (failure == null) {
+                        target.complete(result);
+                    } else {
+                        target.completeExceptionally(unwrap(failure));
+                    }
+                },
+                executor);
+    }
+
+    /** Removes the wrapper that a dependent future adds to a failure. */
+    public static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Blocks until the future completes, and throws a {@link MurmurException} without a wrapper. */

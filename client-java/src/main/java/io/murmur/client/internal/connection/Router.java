@@ -197,7 +197,8 @@ public final class Router implements Link.Listener {
     public <T> CompletableFuture<T> observed(String operation, String cache, CompletableFuture<T> future) {
         if (observer != null) {
             RequestObserver.Observation observation = observer.onStart(operation, cache);
-            future.whenComplete((ignored, failure) -> observation.onComplete(failure));
+            future.whenComplete(
+                    (ignored, failure) -> observation.onComplete(failure == null ? null : Futures.unwrap(failure)));
         }
         return future;
     }

@@ -5,6 +5,7 @@ import io.murmur.client.AsyncLoadingCache;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingStats;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import java.util.Collection;
 import java.util.Collections;
@@ -108,9 +109,9 @@ public final class DefaultAsyncLoadingCache<K, V> implements AsyncLoadingCache<K
                 .handleAsync(
                         (value, failure) -> failure == null
                                 ? result.complete(value)
-                                : result.completeExceptionally(Steps.unwrap(failure)),
+                                : result.completeExceptionally(Futures.unwrap(failure)),
                         executor)
-                .exceptionally(rejection -> result.completeExceptionally(Steps.unwrap(rejection)));
+                .exceptionally(rejection -> result.completeExceptionally(Futures.unwrap(rejection)));
         return result;
     }
 }

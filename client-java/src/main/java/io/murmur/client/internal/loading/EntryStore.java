@@ -10,6 +10,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.UnavailableException;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.TypedValue;
@@ -74,7 +75,7 @@ final class EntryStore<V> {
         return request.get().whenComplete((result, failure) -> {
             if (failure == null) {
                 circuitBreaker.recordSuccess();
-            } else if (Steps.unwrap(failure) instanceof MurmurException e
+            } else if (Futures.unwrap(failure) instanceof MurmurException e
                     && !(isAtomic && e instanceof UnavailableException)) {
                 circuitBreaker.recordFailure(e, key, nowNanos());
             }
@@ -132,7 +133,9 @@ final class EntryStore<V> {
 
     /** Returns whether a request's failure is transient, and loading without the cluster is enabled. */
     boolean allowsUncachedLoad(Throwable failure) {
-        return options.loadsWhenUnavailable() && Steps.unwrap(failure) instanceof MurmurException e && e.isTransient();
+        return options.loadsWhenUnavailable()
+                && Futures.unwrap(failure) instanceof MurmurException e
+                && e.isTransient();
     }
 
     TypedValue encode(V value) {

@@ -4,6 +4,7 @@ import io.murmur.client.LoadingCache;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.internal.connection.CallerExecutor;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.loading.InFlightLoads.Load;
 import io.murmur.client.internal.loading.InFlightLoads.LoadResult;
 import io.murmur.client.internal.near.NearCacheSource.Found;
@@ -124,7 +125,7 @@ final class LeasedLoad<K, V> {
         return loader.load(keys.stream().map(owned -> owned.key.key()).toList(), stats)
                 .whenComplete((values, failure) -> {
                     // An interrupt concerns only this caller.
-                    if (failure != null && !(Steps.unwrap(failure) instanceof InterruptedException)) {
+                    if (failure != null && !(Futures.unwrap(failure) instanceof InterruptedException)) {
                         keys.forEach(key -> key.fail(failure));
                     }
                 })
@@ -241,7 +242,7 @@ final class LeasedLoad<K, V> {
                 state = State.UNREACHABLE;
                 return Steps.done();
             }
-            if (Steps.unwrap(failure) instanceof MurmurException) {
+            if (Futures.unwrap(failure) instanceof MurmurException) {
                 fail(failure);
             }
             return CompletableFuture.failedFuture(failure);
@@ -261,7 +262,7 @@ final class LeasedLoad<K, V> {
                     .exceptionally(failure -> {
                         LOG.warn(
                                 "cannot cache a loaded value: {}",
-                                Steps.unwrap(failure).getMessage());
+                                Futures.unwrap(failure).getMessage());
                         lease.release();
                         return Optional.empty();
                     })

@@ -5,6 +5,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.CallerExecutor;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.model.Key;
@@ -84,7 +85,7 @@ final class Refresher<K, V> {
         done.whenComplete((ignored, failure) -> {
             refreshing.remove(key);
             if (failure != null) {
-                log(Steps.unwrap(failure));
+                log(Futures.unwrap(failure));
             }
         });
     }

@@ -4,7 +4,6 @@ import io.murmur.client.internal.connection.CallerExecutor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -58,10 +57,5 @@ final class Steps {
             caller.failOnInterrupt(timer);
         }
         return timer.completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
-    }
-
-    /** Removes the wrapper that a dependent future adds to a failure. */
-    static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

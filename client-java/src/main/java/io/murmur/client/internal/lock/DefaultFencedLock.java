@@ -1,46 +1,57 @@
 package io.murmur.client.internal.lock;
 
+import io.murmur.client.AsyncLock;
 import io.murmur.client.FencedLock;
-import io.murmur.client.LeaseLostException;
-import io.murmur.client.internal.options.DefaultLockOptions;
+import io.murmur.model.Key;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link FencedLock}. All instances of a client share their hold counts. */
+/** Implements {@link FencedLock} by binding the leases of an {@link AsyncLock} to threads. */
 final class DefaultFencedLock implements FencedLock {
-    record Owner(String name, Thread thread) {}
+    record Owner(Key key, Thread thread) {}
 
-    record Hold(Leases.Lease lease, int count) {}
+    /** A thread's lease and hold counts. A writer that also takes the read lock uses one lease for both. */
+    record Hold(DefaultLease lease, int exclusiveCount, int sharedCount) {
+        int count(boolean isShared) {
+            return isShared ? sharedCount : exclusiveCount;
+        }
 
-    private final Leases leases;
+        Hold plus(boolean isShared, int delta) {
+            return isShared
+                    ? new Hold(lease, exclusiveCount, Math.addExact(sharedCount, delta))
+                    : new Hold(lease, Math.addExact(exclusiveCount, delta), sharedCount);
+        }
+    }
+
+    private final DefaultAsyncLock async;
+    private final LeaseRequest request;
+
+    /** All locks of a client share this map. */
     private final Map<Owner, Hold> holds;
-    private final Leases.Resource resource;
-    private final DefaultLockOptions options;
 
-    DefaultFencedLock(Leases leases, Map<Owner, Hold> holds, Leases.Resource resource, DefaultLockOptions options) {
-        this.leases = leases;
+    DefaultFencedLock(DefaultAsyncLock async, Map<Owner, Hold> holds) {
+        this.async = async;
+        this.request = async.request();
         this.holds = holds;
-        this.resource = resource;
-        this.options = options;
     }
 
     @Override
     public void lock() {
         if (!reenter()) {
-            enter(leases.acquireUninterruptibly(resource, 1, options, Leases.FOREVER_NANOS));
+            enter(async.awaitUninterruptibly(DefaultLease.FOREVER_NANOS));
         }
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        tryLock(Leases.FOREVER_NANOS, TimeUnit.NANOSECONDS);
+        tryLock(DefaultLease.FOREVER_NANOS, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public boolean tryLock() {
-        return reenter() || enter(leases.acquireUninterruptibly(resource, 1, options, 0));
+        return reenter() || enter(async.awaitUninterruptibly(0));
     }
 
     @Override
@@ -49,12 +60,12 @@ final class DefaultFencedLock implements FencedLock {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        return reenter() || enter(leases.acquire(resource, 1, options, waitNanos));
+        return reenter() || enter(async.await(waitNanos));
     }
 
-    private boolean enter(Leases.@Nullable Lease lease) {
+    private boolean enter(@Nullable DefaultLease lease) {
         if (lease != null) {
-            holds.put(owner(), new Hold(lease, 1));
+            holds.put(owner(), new Hold(lease, 0, 0).plus(request.isShared(), 1));
         }
         return lease != null;
     }
@@ -64,25 +75,32 @@ final class DefaultFencedLock implements FencedLock {
         if (hold == null) {
             return false;
         }
-        if (!hold.lease().isLeaseValid()) {
-            throw leaseLost("call unlock() before locking it again");
+        if (!request.isShared() && hold.exclusiveCount() == 0) {
+            throw new IllegalStateException("the current thread holds the read lock, so waiting for " + request
+                    + " would deadlock; release the read lock first");
         }
-        holds.put(owner(), new Hold(hold.lease(), Math.incrementExact(hold.count())));
+        if (!hold.lease().isLeaseValid()) {
+            throw request.lostException("call unlock() before locking it again");
+        }
+        holds.put(owner(), hold.plus(request.isShared(), 1));
         return true;
     }
 
     @Override
     public void unlock() {
-        Hold hold = requireHold();
-        if (hold.count() > 1) {
-            holds.put(owner(), new Hold(hold.lease(), hold.count() - 1));
-            return;
+        Hold hold = requireHold().plus(request.isShared(), -1);
+        boolean isLost = hold.count(request.isShared()) == 0 && !hold.lease().isLeaseValid();
+        if (hold.exclusiveCount() == 0 && hold.sharedCount() == 0) {
+            holds.remove(owner());
+            hold.lease().close();
+        } else {
+            holds.put(owner(), hold);
+            if (!request.isShared() && hold.exclusiveCount() == 0) {
+                hold.lease().downgrade();
+            }
         }
-        holds.remove(owner());
-        boolean wasValid = hold.lease().isLeaseValid();
-        hold.lease().close();
-        if (!wasValid) {
-            throw leaseLost("another thread may have held the lock since then");
+        if (isLost) {
+            throw request.lostException("another thread may have held the lock since then");
         }
     }
 
@@ -93,14 +111,19 @@ final class DefaultFencedLock implements FencedLock {
 
     @Override
     public boolean isLeaseValid() {
-        Hold hold = holds.get(owner());
+        Hold hold = hold();
         return hold != null && hold.lease().isLeaseValid();
     }
 
     @Override
     public int holdCount() {
-        Hold hold = holds.get(owner());
-        return hold == null ? 0 : hold.count();
+        Hold hold = hold();
+        return hold == null ? 0 : hold.count(request.isShared());
+    }
+
+    @Override
+    public AsyncLock async() {
+        return async;
     }
 
     @Override
@@ -109,23 +132,25 @@ final class DefaultFencedLock implements FencedLock {
     }
 
     private Owner owner() {
-        return new Owner(resource.name(), Thread.currentThread());
+        return new Owner(request.key(), Thread.currentThread());
+    }
+
+    /** Returns the current thread's hold, or null if the thread does not hold this lock. */
+    private @Nullable Hold hold() {
+        Hold hold = holds.get(owner());
+        return hold == null || hold.count(request.isShared()) == 0 ? null : hold;
     }
 
     private Hold requireHold() {
-        Hold hold = holds.get(owner());
+        Hold hold = hold();
         if (hold == null) {
-            throw new IllegalMonitorStateException("the current thread does not hold lock '" + resource.name() + "'");
+            throw new IllegalMonitorStateException("the current thread does not hold " + request);
         }
         return hold;
     }
 
-    private LeaseLostException leaseLost(String advice) {
-        return new LeaseLostException("the lease of lock '" + resource.name() + "' was lost; " + advice);
-    }
-
     @Override
     public String toString() {
-        return "FencedLock[" + resource.name() + "]";
+        return "FencedLock[" + request.name() + "]";
     }
 }

@@ -8,7 +8,9 @@ import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.result.Failures;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.ring.Caches;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.DowngradeLease;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.AtomicOperation.RenewLease;
@@ -17,9 +19,11 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.lock.LeaseClaim.Reply;
 import io.murmur.protocol.lock.PermitResult;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,10 +33,14 @@ final class PermitRequests {
     /** An attempt counts as late after a third of the timeout, so a long poll extends the timeout threefold. */
     private static final long POLL_TIMEOUT_FACTOR = 3;
 
+    /** The wrapper keeps {@link CompletableFuture} from starting a thread per task on a machine with few cores. */
+    static final Executor COMMON_POOL = ForkJoinPool.commonPool()::execute;
+
     private final Router router;
     private final Clock clock;
     private final long timeoutNanos;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Set<CompletableFuture<?>> delayed = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
 
     PermitRequests(Router router, Clock clock, Duration timeout) {
         this.router = router;
@@ -40,9 +48,9 @@ final class PermitRequests {
         this.timeoutNanos = timeout.toNanos();
     }
 
-    static void checkPermits(int permits, int max) {
-        if (permits < 1 || permits > max) {
-            throw new IllegalArgumentException("permits must be from 1 to " + max + ", not " + permits);
+    static void checkPermits(int permits) {
+        if (permits < 1) {
+            throw new IllegalArgumentException("permits must be at least 1, not " + permits);
         }
     }
 
@@ -50,13 +58,16 @@ final class PermitRequests {
         return new ConnectionException("the client was closed", MurmurException.Effect.NONE);
     }
 
-    /** Waits for a future that fails only with unchecked exceptions. */
-    static <T> T awaitInterruptibly(CompletableFuture<T> future) throws InterruptedException {
-        try {
-            return future.get();
-        } catch (ExecutionException e) {
-            return Futures.await(future);
-        }
+    /** Returns a copy of a future for the application, whose callbacks must not run on the event loop. */
+    static <T> CompletableFuture<T> inCommonPool(CompletableFuture<T> internal) {
+        CompletableFuture<T> copy = new CompletableFuture<>();
+        Futures.forward(internal, copy, COMMON_POOL);
+        return copy;
+    }
+
+    /** Reports an operation to the observer. Omits the name of the lock, because there can be any number of names. */
+    <T> CompletableFuture<T> observed(String operation, CompletableFuture<T> future) {
+        return router.observed(operation, Caches.LOCKS, future);
     }
 
     Router router() {
@@ -80,7 +91,9 @@ final class PermitRequests {
                 nowNanos() + Math.min(timeoutNanos, maxTimeoutNanos) + POLL_TIMEOUT_FACTOR * pollNanos);
         call.markAtomic();
         call.markPermitRequest();
-        if (operation instanceof RenewLease || operation instanceof ReleaseLease) {
+        if (operation instanceof RenewLease
+                || operation instanceof ReleaseLease
+                || operation instanceof DowngradeLease) {
             // Otherwise a busy client would lose its leases, and could not free the locks that others wait for.
             call.markUrgent();
         }
@@ -112,18 +125,26 @@ final class PermitRequests {
         return () -> timer.cancel(false);
     }
 
-    /** Waits for the given time, and throws if the client is closed first. */
-    void sleep(long nanos) throws InterruptedException {
-        if (closed.await(nanos, TimeUnit.NANOSECONDS)) {
-            throw closedException();
+    /** Completes a future after a delay, or fails it if the client is closed first. */
+    <T> void completeAfter(long nanos, CompletableFuture<T> future, T value) {
+        if (nanos == 0) {
+            future.complete(value);
+            return;
+        }
+        delayed.add(future);
+        future.completeOnTimeout(value, nanos, TimeUnit.NANOSECONDS)
+                .whenComplete((result, failure) -> delayed.remove(future));
+        if (isClosed) {
+            future.completeExceptionally(closedException());
         }
     }
 
     boolean isClosed() {
-        return closed.getCount() == 0 || router.isClosed();
+        return isClosed || router.isClosed();
     }
 
     void close() {
-        closed.countDown();
+        isClosed = true;
+        delayed.forEach(future -> future.completeExceptionally(closedException()));
     }
 }

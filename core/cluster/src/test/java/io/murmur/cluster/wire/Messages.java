@@ -579,6 +579,11 @@ final class Messages {
         kinds.put(
                 AtomicOperation.TakePermits.class,
                 Combinators.combine(ints, ints, longs(), longs()).as(AtomicOperation.TakePermits::new));
+        kinds.put(AtomicOperation.DowngradeLease.class, longs().map(AtomicOperation.DowngradeLease::new));
+        kinds.put(
+                AtomicOperation.SetRate.class,
+                Combinators.combine(ints, longs(), Arbitraries.of(true, false)).as(AtomicOperation.SetRate::new));
+        kinds.put(AtomicOperation.GetRate.class, Arbitraries.just(new AtomicOperation.GetRate()));
         kinds.put(
                 AtomicOperation.PutIfAbsent.class,
                 Combinators.combine(values(), timesToLive()).as(AtomicOperation.PutIfAbsent::new));

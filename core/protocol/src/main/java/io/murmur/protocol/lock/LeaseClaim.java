@@ -1,6 +1,7 @@
 package io.murmur.protocol.lock;
 
 import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.DowngradeLease;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.AtomicOperation.RenewLease;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client's side of one acquisition of a lock or semaphore: waits for the permits, renews their lease and releases
- * them. Both the Java client and the simulator run this class.
+ * them. {@link LeaseQueue} creates the claims of a client.
  *
  * <p>A lease is measured on the monotonic clock from before its request was sent. Nodes measure it from after the
  * request arrived, so it always ends here first. Confined to one event loop, except for {@link #isValid}.
@@ -22,7 +23,7 @@ public final class LeaseClaim {
     /** The holder gives up one part in this many of its lease, because its clock may run slower than a node's. */
     private static final int CLOCK_RATE_MARGIN = 100;
 
-    /** Provides the clock, timers and network, and receives the events of one claim. */
+    /** Provides the clock, timers and network. */
     public interface Host {
         /** Returns the monotonic time. Thread-safe. */
         long nowNanos();
@@ -32,7 +33,10 @@ public final class LeaseClaim {
 
         /** Sends a request, and calls {@code callback} exactly once. */
         void send(PermitOperation operation, Consumer<Reply> callback);
+    }
 
+    /** Receives the events of one acquisition. */
+    public interface Listener {
         void onAcquired(long fencingToken);
 
         /** Reports that the wait has ended without the permits, with the last request's failure if it failed. */
@@ -64,8 +68,9 @@ public final class LeaseClaim {
      * The parameters of a claim.
      *
      * @param limit the semaphore's total number of permits
+     * @param isShared whether all of a client's acquisitions with these terms may use one claim, as readers do
      */
-    public record Terms(int permits, int limit, int leaseMillis, boolean isRenewed) {}
+    public record Terms(int permits, int limit, int leaseMillis, boolean isRenewed, boolean isShared) {}
 
     private enum State {
         ACQUIRING,
@@ -74,6 +79,7 @@ public final class LeaseClaim {
     }
 
     private final Host host;
+    private final Listener listener;
     private final long id;
     private final Terms terms;
     private final long leaseNanos;
@@ -89,10 +95,13 @@ public final class LeaseClaim {
     private boolean wasDecided;
 
     private Runnable cancelRequestTimer = () -> {};
-    private Runnable cancelExpiryTimer = () -> {};
+
+    /** Null while the first renewal request of a lease is not due. Most leases are released before that. */
+    private @Nullable Runnable cancelExpiryTimer;
 
     /** Creates a claim with a random {@code id}. */
-    public LeaseClaim(Host host, long id, Terms terms) {
+    LeaseClaim(Host host, Listener listener, long id, Terms terms) {
+        this.listener = listener;
         this.host = host;
         this.id = id;
         this.terms = terms;
@@ -100,7 +109,7 @@ public final class LeaseClaim {
     }
 
     /** Requests the permits at least once, and then until the deadline on the monotonic clock. */
-    public void acquire(long deadlineNanos) {
+    void acquire(long deadlineNanos) {
         long sentNanos = host.nowNanos();
         long leftNanos = deadlineNanos - sentNanos;
         int waitMillis = leftNanos <= 0
@@ -129,7 +138,7 @@ public final class LeaseClaim {
         if (result.isGranted() && leaseEnd(sentNanos) - host.nowNanos() > 0) {
             startLease(sentNanos);
             state = State.HELD;
-            host.onAcquired(result.value());
+            listener.onAcquired(result.value());
         } else if (deadlineNanos - sentNanos > 0) {
             acquire(deadlineNanos);
         } else {
@@ -142,7 +151,7 @@ public final class LeaseClaim {
         if (mayHoldPermits) {
             sendRelease(() -> {});
         }
-        host.onNotAcquired(failure);
+        listener.onNotAcquired(failure);
     }
 
     private long leaseEnd(long sentNanos) {
@@ -150,16 +159,31 @@ public final class LeaseClaim {
     }
 
     private void startLease(long sentNanos) {
-        long now = host.nowNanos();
         validUntilNanos = leaseEnd(sentNanos);
-        cancelExpiryTimer.run();
-        cancelExpiryTimer = host.schedule(validUntilNanos - now, this::lose);
+        stopExpiryTimer();
         if (terms.isRenewed()) {
-            cancelRequestTimer = host.schedule(sentNanos + leaseNanos / RENEWALS_PER_LEASE - now, this::renew);
+            cancelRequestTimer =
+                    host.schedule(sentNanos + leaseNanos / RENEWALS_PER_LEASE - host.nowNanos(), this::renew);
+        } else {
+            startExpiryTimer();
+        }
+    }
+
+    private void startExpiryTimer() {
+        if (cancelExpiryTimer == null) {
+            cancelExpiryTimer = host.schedule(validUntilNanos - host.nowNanos(), this::lose);
+        }
+    }
+
+    private void stopExpiryTimer() {
+        if (cancelExpiryTimer != null) {
+            cancelExpiryTimer.run();
+            cancelExpiryTimer = null;
         }
     }
 
     private void renew() {
+        startExpiryTimer();
         long sentNanos = host.nowNanos();
         host.send(new RenewLease(id), reply -> {
             if (state != State.HELD) {
@@ -176,7 +200,7 @@ public final class LeaseClaim {
     }
 
     /** Returns whether the claim holds a valid lease. A lease that has ended never becomes valid again. Thread-safe. */
-    public boolean isValid() {
+    boolean isValid() {
         if (state != State.HELD) {
             return false;
         }
@@ -192,11 +216,20 @@ public final class LeaseClaim {
     }
 
     /**
+     * Returns all permits but one.
+     *
+     * @param onDone runs after the first request. If that has failed, retries continue for the duration of a lease
+     */
+    void downgrade(Runnable onDone) {
+        sendWithRetries(new DowngradeLease(id), host.nowNanos() + leaseNanos, RETRY_NANOS, onDone);
+    }
+
+    /**
      * Releases the permits, or stops waiting for them. Idempotent.
      *
      * @param onDone runs after the first request. If that has failed, retries continue for the duration of a lease
      */
-    public void release(Runnable onDone) {
+    void release(Runnable onDone) {
         if (state == State.ENDED) {
             onDone.run();
             return;
@@ -205,7 +238,7 @@ public final class LeaseClaim {
         isAcquireInFlight |= state == State.ACQUIRING;
         end();
         if (isLost) {
-            host.onLost();
+            listener.onLost();
         }
         sendRelease(onDone);
     }
@@ -214,10 +247,10 @@ public final class LeaseClaim {
      * Ends the claim because its client is closing. Held permits are reported as lost but not released, so that their
      * holder has the rest of the lease to stop its work.
      */
-    public void abandon(Runnable onDone) {
+    void abandon(Runnable onDone) {
         if (state == State.HELD) {
             end();
-            host.onLost();
+            listener.onLost();
         }
         release(onDone);
     }
@@ -225,20 +258,20 @@ public final class LeaseClaim {
     private void end() {
         state = State.ENDED;
         cancelRequestTimer.run();
-        cancelExpiryTimer.run();
+        stopExpiryTimer();
     }
 
     private void sendRelease(Runnable onDone) {
-        sendRelease(host.nowNanos() + leaseNanos, RETRY_NANOS, onDone);
+        sendWithRetries(new ReleaseLease(id, isAcquireInFlight), host.nowNanos() + leaseNanos, RETRY_NANOS, onDone);
     }
 
-    private void sendRelease(long deadlineNanos, long backoffNanos, Runnable onDone) {
-        host.send(new ReleaseLease(id, isAcquireInFlight), reply -> {
+    private void sendWithRetries(PermitOperation operation, long deadlineNanos, long backoffNanos, Runnable onDone) {
+        host.send(operation, reply -> {
             if (reply instanceof Reply.Failed failed
                     && !failed.isPermanent()
                     && deadlineNanos - host.nowNanos() > backoffNanos) {
-                cancelRequestTimer =
-                        host.schedule(backoffNanos, () -> sendRelease(deadlineNanos, 2 * backoffNanos, () -> {}));
+                host.schedule(
+                        backoffNanos, () -> sendWithRetries(operation, deadlineNanos, 2 * backoffNanos, () -> {}));
             }
             onDone.run();
         });

@@ -8,21 +8,26 @@ import java.util.Objects;
 /**
  * The result of an operation on a lock, semaphore or rate limiter. It is sent as a {@link ClientReply.Changed}.
  *
- * @param value the fencing token of a lease, or the nanoseconds until a limiter's permits are available
+ * @param value the fencing token of a lease, the nanoseconds until a limiter's permits are available, or the period
+ *     of a rate in nanoseconds
+ * @param limit the permits per period of a rate, otherwise 0
  */
-public record PermitResult(boolean isGranted, long value) {
+public record PermitResult(boolean isGranted, long value, int limit) {
     public static final PermitResult REJECTED = new PermitResult(false, 0);
 
+    public PermitResult(boolean isGranted, long value) {
+        this(isGranted, value, 0);
+    }
+
     public static PermitResult of(ClientReply.Changed reply) {
-        return new PermitResult(
-                reply.applied(),
-                ByteBuffer.wrap(Objects.requireNonNull(reply.value()).bytes()).getLong());
+        ByteBuffer in = ByteBuffer.wrap(Objects.requireNonNull(reply.value()).bytes());
+        return new PermitResult(reply.applied(), in.getLong(), in.hasRemaining() ? in.getInt() : 0);
     }
 
     public ClientReply.Changed toReply() {
-        return new ClientReply.Changed(
-                isGranted,
-                TypedValue.string(ByteBuffer.allocate(Long.BYTES).putLong(value).array()),
-                null);
+        ByteBuffer out = limit == 0
+                ? ByteBuffer.allocate(Long.BYTES).putLong(value)
+                : ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(value).putInt(limit);
+        return new ClientReply.Changed(isGranted, TypedValue.string(out.array()), null);
     }
 }

@@ -2,17 +2,21 @@ package io.murmur.protocol.lock;
 
 import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
+import io.murmur.protocol.AtomicOperation.LimiterOperation;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
+import io.murmur.protocol.AtomicOperation.SetRate;
 import io.murmur.protocol.AtomicOperation.TakePermits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 
 /** Defines the keys and the valid parameters of locks, semaphores and rate limiters. Each kind has its own names. */
 public final class Permits {
-    /** Maximum number of permits of a semaphore. Every operation rewrites the list of its holders. */
-    public static final int MAX_SEMAPHORE_PERMITS = 1000;
+    /** The permits of a read-write lock, which is a semaphore: a reader takes one, and a writer takes all. */
+    public static final int READ_WRITE_PERMITS = Integer.MAX_VALUE;
 
     public static final Duration MIN_LEASE = Duration.ofSeconds(1);
     public static final Duration MAX_LEASE = Duration.ofDays(1);
@@ -22,12 +26,20 @@ public final class Permits {
     /** Maximum time for which a coordinator delays its reply to a queued claim. */
     public static final int MAX_WAIT_MILLIS = 250;
 
+    /** Maximum number of permits of a semaphore in cluster version 4. */
+    private static final int MAX_V4_PERMITS = 1000;
+
     private static final String LIMITER_PREFIX = "limiter:";
+    private static final byte[] LIMITER_PREFIX_BYTES = LIMITER_PREFIX.getBytes(StandardCharsets.UTF_8);
 
     private Permits() {}
 
     public static Key lockKey(String name) {
         return key("lock:", name);
+    }
+
+    public static Key readWriteLockKey(String name) {
+        return key("read-write-lock:", name);
     }
 
     public static Key semaphoreKey(String name) {
@@ -47,22 +59,34 @@ public final class Permits {
 
     /** Returns whether the key is of the right kind for the operation, and all parameters are in range. */
     public static boolean isValid(Key key, PermitOperation operation) {
-        boolean isLimiter = new String(key.bytes(), StandardCharsets.ISO_8859_1).startsWith(LIMITER_PREFIX);
-        if (!key.cache().equals(Caches.LOCKS) || isLimiter != (operation instanceof TakePermits)) {
+        if (!key.cache().equals(Caches.LOCKS) || isLimiter(key) != (operation instanceof LimiterOperation)) {
             return false;
         }
         if (operation instanceof AcquireLease acquire) {
             return isBetween(acquire.permits(), 1, acquire.limit())
-                    && acquire.limit() <= MAX_SEMAPHORE_PERMITS
                     && isBetween(acquire.leaseMillis(), MIN_LEASE.toMillis(), MAX_LEASE.toMillis())
                     && isBetween(acquire.waitMillis(), 0, MAX_WAIT_MILLIS);
         }
         if (operation instanceof TakePermits take) {
-            return isBetween(take.permits(), 1, take.limit())
-                    && isBetween(take.periodNanos(), MIN_PERIOD.toNanos(), MAX_PERIOD.toNanos())
-                    && take.maxWaitNanos() >= 0;
+            return take.permits() > 0 && isValidRate(take.limit(), take.periodNanos()) && take.maxWaitNanos() >= 0;
         }
-        return true;
+        return !(operation instanceof SetRate rate) || isValidRate(rate.limit(), rate.periodNanos());
+    }
+
+    /** Returns the oldest supported cluster version in which all nodes accept the operation with its parameters. */
+    public static int requiredVersion(PermitOperation operation) {
+        return operation instanceof AcquireLease acquire && acquire.limit() > MAX_V4_PERMITS
+                ? ClusterVersion.V5
+                : operation.sinceVersion();
+    }
+
+    private static boolean isLimiter(Key key) {
+        int length = LIMITER_PREFIX_BYTES.length;
+        return key.bytes().length >= length && Arrays.equals(key.bytes(), 0, length, LIMITER_PREFIX_BYTES, 0, length);
+    }
+
+    private static boolean isValidRate(int limit, long periodNanos) {
+        return limit > 0 && isBetween(periodNanos, MIN_PERIOD.toNanos(), MAX_PERIOD.toNanos());
     }
 
     private static boolean isBetween(long value, long min, long max) {

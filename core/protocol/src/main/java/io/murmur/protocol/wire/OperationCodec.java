@@ -19,6 +19,9 @@ final class OperationCodec {
     private static final int RENEW_LEASE = 14;
     private static final int RELEASE_LEASE = 15;
     private static final int TAKE_PERMITS = 16;
+    private static final int DOWNGRADE_LEASE = 17;
+    private static final int SET_RATE = 18;
+    private static final int GET_RATE = 19;
 
     private OperationCodec() {}
 
@@ -75,6 +78,16 @@ final class OperationCodec {
             out.writeInt(m.limit());
             out.writeVarint(m.periodNanos());
             out.writeVarint(m.maxWaitNanos());
+        } else if (operation instanceof AtomicOperation.DowngradeLease m) {
+            out.writeByte(DOWNGRADE_LEASE);
+            out.writeLong(m.claim());
+        } else if (operation instanceof AtomicOperation.SetRate m) {
+            out.writeByte(SET_RATE);
+            out.writeInt(m.limit());
+            out.writeVarint(m.periodNanos());
+            FieldCodec.writeBoolean(out, m.isPinned());
+        } else if (operation instanceof AtomicOperation.GetRate) {
+            out.writeByte(GET_RATE);
         } else {
             throw new IllegalStateException("unknown operation type: " + operation);
         }
@@ -99,6 +112,9 @@ final class OperationCodec {
             case RELEASE_LEASE -> new AtomicOperation.ReleaseLease(in.readLong(), in.readBoolean());
             case TAKE_PERMITS ->
                 new AtomicOperation.TakePermits(in.readInt(), in.readInt(), in.readVarint(), in.readVarint());
+            case DOWNGRADE_LEASE -> new AtomicOperation.DowngradeLease(in.readLong());
+            case SET_RATE -> new AtomicOperation.SetRate(in.readInt(), in.readVarint(), in.readBoolean());
+            case GET_RATE -> new AtomicOperation.GetRate();
             default -> throw new MalformedException("unknown kind of operation: " + kind);
         };
     }

@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class LeaseClaimTest implements LeaseClaim.Host {
+class LeaseClaimTest implements LeaseClaim.Host, LeaseClaim.Listener {
     private static final long SECOND = 1_000_000_000;
     private static final Reply GRANTED = new Reply.Decided(new PermitResult(true, 7), false);
     private static final Reply TIMED_OUT = new Reply.Failed(new IllegalStateException("timeout"), false, true);
     private static final Reply OVERLOADED = new Reply.Failed(new IllegalStateException("overloaded"), false, false);
 
-    private final LeaseClaim claim = new LeaseClaim(this, 1, new LeaseClaim.Terms(1, 1, 30_000, true));
+    private final LeaseClaim claim = new LeaseClaim(this, this, 1, new LeaseClaim.Terms(1, 1, 30_000, true, false));
     private final TreeMap<Long, Runnable> timers = new TreeMap<>();
     private final List<PermitOperation> sent = new ArrayList<>();
     private final Queue<Consumer<Reply>> callbacks = new ArrayDeque<>();
@@ -67,6 +67,17 @@ class LeaseClaimTest implements LeaseClaim.Host {
         assertThat(claim.isValid()).isFalse();
         assertThat(events).containsExactly("acquired 7", "lost");
         assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void leaseIsLostWhileItsRenewalGetsNoReply() {
+        claim.acquire(0);
+        reply(GRANTED);
+        runNextTimer();
+        runNextTimer();
+
+        assertThat(now).isLessThan(30 * SECOND);
+        assertThat(events).containsExactly("acquired 7", "lost");
     }
 
     @Test

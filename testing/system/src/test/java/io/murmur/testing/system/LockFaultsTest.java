@@ -89,13 +89,14 @@ class LockFaultsTest {
         }
         System.out.println(round + " rounds of faults: "
                 + Stream.of(Kind.values()).map(kind -> kind + "=" + count(kind)).toList());
-        for (Kind kind : List.of(Kind.LOCK, Kind.EXPIRING_LOCK, Kind.LEADERSHIP)) {
+        for (Kind kind : List.of(
+                Kind.LOCK, Kind.ASYNC_LOCK, Kind.READ_LOCK, Kind.WRITE_LOCK, Kind.EXPIRING_LOCK, Kind.LEADERSHIP)) {
             assertThat(count(kind)).as("%s events", kind).isPositive();
-            events(kind).stream()
-                    .collect(Collectors.groupingBy(Event::name))
-                    .values()
-                    .forEach(LockFaultsTest::checkLock);
         }
+        checkLocks(events(Kind.LOCK, Kind.ASYNC_LOCK));
+        checkLocks(events(Kind.READ_LOCK, Kind.WRITE_LOCK));
+        checkLocks(events(Kind.EXPIRING_LOCK));
+        checkLocks(events(Kind.LEADERSHIP));
         checkHolders(events(Kind.SEMAPHORE), LockWorker.SEMAPHORE_PERMITS);
         checkLimiter(events(Kind.LIMITER_GRANT));
     }
@@ -106,7 +107,7 @@ class LockFaultsTest {
         client.cache("default", Codec.string(), Codec.string()).put("probe", "value", all);
     }
 
-    /** Waits until every worker has acquired locks and the semaphore, which also shows that none starves. */
+    /** Waits until every worker has acquired locks and the semaphore, and the other kinds of lock were used. */
     private void awaitProgress(int acquisitions) {
         List<BooleanSupplier> goals = new ArrayList<>();
         for (Worker worker : workers) {
@@ -114,8 +115,10 @@ class LockFaultsTest {
             int permits = worker.count(Kind.SEMAPHORE);
             goals.add(() -> worker.count(Kind.LOCK) >= locks && worker.count(Kind.SEMAPHORE) > permits);
         }
-        long grants = count(Kind.LIMITER_GRANT);
-        goals.add(() -> count(Kind.LIMITER_GRANT) > grants);
+        for (Kind kind : List.of(Kind.ASYNC_LOCK, Kind.READ_LOCK, Kind.WRITE_LOCK, Kind.LIMITER_GRANT)) {
+            long before = count(kind);
+            goals.add(() -> count(kind) > before);
+        }
         await("all workers make progress", () -> goals.stream().allMatch(BooleanSupplier::getAsBoolean));
     }
 
@@ -155,19 +158,37 @@ class LockFaultsTest {
         return workers.stream().mapToLong(worker -> worker.count(kind)).sum();
     }
 
-    private List<Event> events(Kind kind) {
+    private List<Event> events(Kind... kinds) {
+        List<Kind> wanted = List.of(kinds);
         return events.stream()
-                .filter(event -> event.kind() == kind)
+                .filter(event -> wanted.contains(event.kind()))
                 .sorted(Comparator.comparingLong(Event::fromNanos))
                 .toList();
     }
 
+    private static void checkLocks(List<Event> leases) {
+        leases.stream().collect(Collectors.groupingBy(Event::name)).values().forEach(LockFaultsTest::checkLock);
+    }
+
+    /** Checks that only readers overlap, and that each token exceeds those of the leases that it excludes. */
     private static void checkLock(List<Event> leases) {
-        checkHolders(leases, 1);
-        for (int i = 1; i < leases.size(); i++) {
-            assertThat(leases.get(i).token())
-                    .as("token of %s", leases.get(i))
-                    .isGreaterThan(leases.get(i - 1).token());
+        Event lastExclusive = new Event(Kind.LOCK, 0, 0, Long.MIN_VALUE, Long.MIN_VALUE);
+        long lastToken = 0;
+        long lastEndNanos = Long.MIN_VALUE;
+        for (Event lease : leases) {
+            if (lease.kind() == Kind.READ_LOCK) {
+                assertThat(lease.fromNanos())
+                        .as("start of %s after %s", lease, lastExclusive)
+                        .isGreaterThan(lastExclusive.toNanos());
+                // A writer that downgrades keeps its token.
+                assertThat(lease.token()).as("token of %s", lease).isGreaterThanOrEqualTo(lastExclusive.token());
+            } else {
+                assertThat(lease.fromNanos()).as("start of %s", lease).isGreaterThan(lastEndNanos);
+                assertThat(lease.token()).as("token of %s", lease).isGreaterThan(lastToken);
+                lastExclusive = lease;
+            }
+            lastToken = Math.max(lastToken, lease.token());
+            lastEndNanos = Math.max(lastEndNanos, lease.toNanos());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.testing.system;
 
 import io.murmur.client.FencedLock;
+import io.murmur.client.FencedReadWriteLock;
 import io.murmur.client.LeaseLostException;
 import io.murmur.client.LeasedSemaphore;
 import io.murmur.client.LockOptions;
@@ -15,14 +16,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
 /**
- * A client process of {@link LockFaultsTest}. Uses locks, a semaphore and a rate limiter until its standard input is
+ * A client process of {@link LockFaultsTest}. Uses all kinds of lock, a semaphore and a rate limiter until its standard input is
  * closed. Prints one line per event: {@code kind name token fromNanos toNanos}.
  */
 final class LockWorker {
@@ -36,6 +40,10 @@ final class LockWorker {
     /** The kinds of event. The interval of a lease is one in which it was certainly valid. */
     enum Kind {
         LOCK,
+        /** A lease of the same locks, acquired through their asynchronous view. */
+        ASYNC_LOCK,
+        READ_LOCK,
+        WRITE_LOCK,
         SEMAPHORE,
         /** A lease of the leader lock, which each worker holds until it loses it. */
         LEADERSHIP,
@@ -73,6 +81,9 @@ final class LockWorker {
         FencedLock leader =
                 client.lock("leader", options.onLeaseLost((name, holder) -> print(Kind.DEPOSED, 0, 0, 0, 0)));
         repeat(lockThreads, () -> useLock(ThreadLocalRandom.current().nextInt(locks)));
+        repeat(1, () -> useAsyncLock(ThreadLocalRandom.current().nextInt(locks)));
+        repeat(3, () -> hold(client.readWriteLock("shared", options).readLock(), Kind.READ_LOCK, 0));
+        repeat(1, this::writeAndDowngrade);
         repeat(1, () -> lead(leader));
         IntStream.range(0, EXPIRING_LOCKS).forEach(name -> repeat(1, () -> useExpiringLock(name)));
         repeat(2, this::useSemaphore);
@@ -107,17 +118,61 @@ final class LockWorker {
     }
 
     private void useLock(int name) {
-        FencedLock lock = client.lock("lock-" + name, options);
+        hold(client.lock("lock-" + name, options), Kind.LOCK, name);
+    }
+
+    private void hold(FencedLock lock, Kind kind, int name) {
         lock.lock();
         try {
-            long from = System.nanoTime();
-            work();
-            long to = System.nanoTime();
-            if (lock.isLeaseValid()) {
-                print(Kind.LOCK, name, lock.fencingToken(), from, to);
-            }
+            work(kind, name, lock.fencingToken(), lock::isLeaseValid);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Cancels some waits, which must not leave the lock held. */
+    private void useAsyncLock(int name) throws Exception {
+        CompletableFuture<Void> done = client.lock("lock-" + name, options)
+                .async()
+                .withLock(lease -> CompletableFuture.runAsync(
+                        () -> work(Kind.ASYNC_LOCK, name, lease.fencingToken(), lease::isLeaseValid),
+                        Thread::startVirtualThread));
+        if (ThreadLocalRandom.current().nextBoolean()) {
+            work();
+            done.cancel(false);
+            return;
+        }
+        try {
+            done.get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof LeaseLostException lost ? lost : e;
+        }
+    }
+
+    private void writeAndDowngrade() {
+        FencedReadWriteLock lock = client.readWriteLock("shared", options);
+        lock.writeLock().lock();
+        try {
+            try {
+                work(Kind.WRITE_LOCK, 0, lock.writeLock().fencingToken(), lock.writeLock()::isLeaseValid);
+                lock.readLock().lock();
+            } finally {
+                lock.writeLock().unlock();
+            }
+            work(Kind.READ_LOCK, 0, lock.readLock().fencingToken(), lock.readLock()::isLeaseValid);
+        } finally {
+            if (lock.readLock().holdCount() > 0) {
+                lock.readLock().unlock();
+            }
+        }
+    }
+
+    private void work(Kind kind, int name, long token, BooleanSupplier isLeaseValid) {
+        long from = System.nanoTime();
+        work();
+        long to = System.nanoTime();
+        if (isLeaseValid.getAsBoolean()) {
+            print(kind, name, token, from, to);
         }
     }
 
