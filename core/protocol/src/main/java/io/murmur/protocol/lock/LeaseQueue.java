@@ -230,7 +230,10 @@ public final class LeaseQueue {
         }
 
         private void lose() {
-            if (end()) {
+            if (!isGranted) {
+                // The listener of another reader has ended the claim while it was being granted.
+                fail(null);
+            } else if (end()) {
                 listener.onLost();
             }
         }
