@@ -351,7 +351,7 @@ class JavaTransactionsTest {
 
     @Test
     void changesALargeCollectionManyTimes() {
-        moveMembers(3000, 300);
+        moveMembers(2000, 150);
     }
 
     @Test

@@ -115,6 +115,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -2836,6 +2837,70 @@ enum Mutant {
         }
     },
 
+    /** The commit of a Java transaction does not check the results that its client has seen. */
+    SKIP_CHECK_OF_RESULTS("CommitRulesTest#commitChangesNothingIfAResultDiffers") {
+        @Override
+        ClientRequest.Commit mutateCommit(ClientRequest.Commit commit, NodeEnvironment environment) {
+            List<ClientRequest.Step> steps = commit.requests().stream()
+                    .map(request -> new ClientRequest.Step(request, null))
+                    .toList();
+            return rewritten(commit, steps, commit.commitId(), commit.origin());
+        }
+    },
+
+    /** Each attempt of a commit has its own completion record, so a retry does not find the outcome. */
+    FORGET_OUTCOME_OF_COMMIT("CommitRulesTest#retryFindsTheCommitOfACrashedCoordinator") {
+        @Override
+        ClientRequest.Commit mutateCommit(ClientRequest.Commit commit, NodeEnvironment environment) {
+            ClientRequest.CommitId id = commit.commitId();
+            return id == null
+                    ? commit
+                    : rewritten(
+                            commit,
+                            commit.steps(),
+                            new ClientRequest.CommitId(
+                                    new UUID(commit.id(), id.session().hashCode()), 0),
+                            commit.origin());
+        }
+    },
+
+    /** A retried commit does not record its conflict. */
+    FORGET_CONFLICT_OF_RETRY("CommitRulesTest#delayedAttemptCannotCommitAfterItsRetryHasConflicted") {
+        @Override
+        ClientRequest.Commit mutateCommit(ClientRequest.Commit commit, NodeEnvironment environment) {
+            IdempotencyKey origin = Objects.requireNonNull(commit.origin());
+            IdempotencyKey first = new IdempotencyKey(origin.version(), origin.sinceNanos(), false);
+            return rewritten(commit, commit.steps(), commit.commitId(), first);
+        }
+    },
+
+    /** The first attempt of a commit counts as the newest of its session, however late it arrives. */
+    RUN_SUPERSEDED_COMMIT("CommitRulesTest#delayedAttemptCannotRunAfterTheNextCommitOfItsSession") {
+        @Override
+        ClientRequest.Commit mutateCommit(ClientRequest.Commit commit, NodeEnvironment environment) {
+            UUID session = Objects.requireNonNull(commit.commitId()).session();
+            ClientRequest.CommitId newest =
+                    new ClientRequest.CommitId(session, environment.clock().wallMillis());
+            return Objects.requireNonNull(commit.origin()).isRetry()
+                    ? commit
+                    : rewritten(commit, commit.steps(), newest, commit.origin());
+        }
+    },
+
+    /** A commit runs although it is so old that its completion record may have expired. */
+    IGNORE_AGE_OF_COMMIT("CommitRulesTest#attemptCannotRunOnceItsRecordMayHaveExpired") {
+        @Override
+        ClientRequest.Commit mutateCommit(ClientRequest.Commit commit, NodeEnvironment environment) {
+            IdempotencyKey origin = Objects.requireNonNull(commit.origin());
+            Version now = Version.before(environment.clock().wallMillis());
+            return rewritten(
+                    commit,
+                    commit.steps(),
+                    commit.commitId(),
+                    new IdempotencyKey(now, origin.sinceNanos(), origin.isRetry()));
+        }
+    },
+
     /** A replaced value loses its expiry time. */
     REPLACE_DROPS_TTL("TtlOperationsTest#updatedValueExpiresAtItsOriginalTime") {
         @Override
@@ -3442,7 +3507,21 @@ enum Mutant {
 
     /** Returns the client request as the coordinator receives it. */
     ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-        return request;
+        return request instanceof ClientRequest.Commit commit ? mutateCommit(commit, environment) : request;
+    }
+
+    /** Returns the commit of a Java transaction as its coordinator receives it. */
+    ClientRequest.Commit mutateCommit(ClientRequest.Commit commit, NodeEnvironment environment) {
+        return commit;
+    }
+
+    private static ClientRequest.Commit rewritten(
+            ClientRequest.Commit commit,
+            List<ClientRequest.Step> steps,
+            ClientRequest.@Nullable CommitId id,
+            @Nullable IdempotencyKey origin) {
+        return new ClientRequest.Commit(
+                commit.id(), commit.epoch(), commit.deadlineNanos(), steps, commit.level(), id, origin);
     }
 
     /**

@@ -8,6 +8,7 @@ import static io.murmur.scenarios.SimulationProfile.bySeed;
 import static io.murmur.scenarios.SimulationProfile.evicting;
 
 import io.murmur.simulation.AtomicWorkload;
+import io.murmur.simulation.BankWorkload;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.CutsScenario;
@@ -62,6 +63,7 @@ enum Scenario {
     REGIONS("--regions", seed -> new Setup(RegionWorkload.FACTORY, SimulationProfile.REGIONAL, changingIn(5, seed))),
     LOCKS("--locks", seed -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, changingIn(3, seed))),
     QUEUES("--queues", seed -> new Setup(QueueWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
+    BANK("--bank", seed -> new Setup(BankWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
     KEPT("--kept", seed -> new Setup(PlainWorkload::new, SimulationProfile.KEPT, changingIn(5, seed))),
     FOLLOWED("--followed", seed -> followed(PlainWorkload::new, feedProfile(seed), seed)),
     FOLLOWED_ATOMIC("--followed --atomic", seed -> followed(AtomicWorkload::new, feedProfile(seed), seed)),

@@ -38,6 +38,7 @@ final class SimulationCommand implements Callable<Integer> {
             option("--changes", "Let nodes join, leave, move and fail permanently, and remove or replace them."),
             option("--atomic", "Run atomic operations on a few contended keys. Histories must be linearizable."),
             option("--locks", "Use locks, semaphores and rate limiters. Leases must not overlap, and limits hold."),
+            option("--bank", "Transfer money with Java transactions. Each transfer must be applied exactly once."),
             option("--queues", "Use a queue view. Each message must be stored once, and stay until acknowledged."),
             option("--cuts", "Isolate one node repeatedly. All nodes must serve one second after each cut ends."),
             option("--replicas", "Raise and lower replication factors. Each seed selects a workload."),

@@ -46,6 +46,7 @@ class SimulationTest {
                 new Run(Scenario.REGIONS, 5, 150),
                 new Run(Scenario.ATOMIC, 10, 250),
                 new Run(Scenario.LOCKS, 3, 150),
+                new Run(Scenario.BANK, 1, 60),
                 new Run(Scenario.QUEUES, 3, 60),
                 new Run(Scenario.BOUNDED, 6, 35),
                 new Run(Scenario.UPGRADE, 3, 40),

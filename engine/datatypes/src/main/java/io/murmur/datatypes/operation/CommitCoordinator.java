@@ -25,9 +25,6 @@ import java.util.function.Consumer;
  */
 public final class CommitCoordinator {
 
-    /** How far the start of a commit may lie in the future. It limits the lifetime of a {@link CompletionRecord}. */
-    private static final long MAX_LEAD_MILLIS = Duration.ofMinutes(1).toMillis();
-
     private final Loop loop;
     private final Clock clock;
     private final RingSource rings;
@@ -61,7 +58,7 @@ public final class CommitCoordinator {
         IdempotencyKey origin = commit.origin();
         CompletionRecord record = null;
         if (id != null && origin != null) {
-            long excessMillis = origin.version().wallMillis() - clock.wallMillis() - MAX_LEAD_MILLIS;
+            long excessMillis = origin.version().wallMillis() - clock.wallMillis() - CompletionRecord.MAX_LEAD_MILLIS;
             if (excessMillis > 0) {
                 reply.accept(new ClientReply.Failed(new Failure.ClockDrift(excessMillis, Failure.Effect.NONE)));
                 return;

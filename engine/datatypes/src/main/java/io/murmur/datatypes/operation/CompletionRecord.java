@@ -37,8 +37,14 @@ record CompletionRecord(Key key, long sequence, long lastRunMillis) {
     /** The cache of the decision records, which is never cleared, evicted or dropped. */
     private static final String CACHE = SystemCache.of(Caches.FUNCTIONS);
 
-    /** The time from the last possible run to the expiry. It only has to cover the skew of the nodes' clocks. */
-    private static final long RETENTION_MILLIS = Duration.ofMinutes(10).toMillis();
+    /** How far the start of a commit may lie in the future. */
+    static final long MAX_LEAD_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    /** The longest timeout of a client. */
+    private static final long MAX_TIMEOUT_MILLIS = Duration.ofMinutes(30).toMillis();
+
+    /** The TTL of a record. It exceeds the sum of the two limits above by far more than any clock skew. */
+    private static final long RETENTION_MILLIS = Duration.ofHours(1).toMillis();
 
     /** The stored outcome of a commit. That of a conflict is its step. */
     private static final int COMMITTED = -1;
@@ -56,7 +62,9 @@ record CompletionRecord(Key key, long sequence, long lastRunMillis) {
         return new CompletionRecord(
                 Key.inSlot(CACHE, KeyKind.DECISION, slot, name),
                 id.sequence(),
-                origin.version().wallMillis() + timeoutMillis + 2 * maxClockDrift.toMillis());
+                origin.version().wallMillis()
+                        + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS)
+                        + 2 * maxClockDrift.toMillis());
     }
 
     /** Returns the result of an attempt that must not run, or null if it may. */
@@ -86,13 +94,10 @@ record CompletionRecord(Key key, long sequence, long lastRunMillis) {
     }
 
     private void store(TransactionRun run, int outcome) {
-        // The record still stops the session's earlier commits, which may have had longer timeouts.
-        long previousExpiry = run.get(key) instanceof Cell.Live stored ? stored.expiresAtMillis() : 0;
         byte[] bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
                 .putLong(sequence)
                 .putInt(outcome)
                 .array();
-        long expiry = Math.max(previousExpiry, lastRunMillis + RETENTION_MILLIS);
-        run.put(key, new Cell.Live(Version.ZERO, expiry, TypedValue.string(bytes)));
+        run.put(key, new Cell.Live(Version.ZERO, run.wallMillis() + RETENTION_MILLIS, TypedValue.string(bytes)));
     }
 }

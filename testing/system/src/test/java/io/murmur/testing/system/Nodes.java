@@ -91,6 +91,23 @@ final class Nodes implements AutoCloseable {
         return builder.build();
     }
 
+    /** Starts a client JVM, whose first argument is the address of a node. Its errors go to a file beside the nodes'. */
+    Process startWorker(Class<?> main, String logFile, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx128m",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName(),
+                cluster.address(0)));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .redirectError(folder.resolve(logFile).toFile())
+                .start();
+    }
+
     /** Returns the {@code host:port} addresses for Redis clients. */
     List<String> redisAddresses() {
         return IntStream.range(0, FOUNDERS)
