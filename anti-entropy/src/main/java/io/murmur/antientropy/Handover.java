@@ -114,7 +114,8 @@ final class Handover {
                                 SyncRequest.MAX_HEADS,
                                 0,
                                 null,
-                                KeyKind.ENTRY),
+                                KeyKind.ENTRY,
+                                0),
                         SyncReply.HeadsReply.class,
                         reply -> {
                             reply.cleared()

@@ -7,10 +7,12 @@ import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
@@ -49,12 +51,16 @@ final class SyncRequestHandler {
     /** A page ends after this many bytes of entries that do not match its pattern. */
     private static final int MAX_UNMATCHED_BYTES = 256 << 10;
 
+    /** The same for a page of pinned keys. Most entries are not pinned, and the first listing reads them all. */
+    private static final int MAX_UNPINNED_BYTES = 4 << 20;
+
     private final SyncEnvironment environment;
     private final SyncSettings settings;
     private final SlotDigestProvider summaries;
     private final SteppedScan scan;
     private final CacheScan cacheScan;
     private final LiveKeyCounts keyCounts;
+    private final PinnedSlots pinnedSlots;
     private final ReplicationFactors replicas;
     private final RepairWriter writer;
     private final RepairListener repairListener;
@@ -79,6 +85,7 @@ final class SyncRequestHandler {
             SteppedScan scan,
             CacheScan cacheScan,
             LiveKeyCounts keyCounts,
+            PinnedSlots pinnedSlots,
             RepairListener repairListener,
             SyncCounters counters) {
         this.environment = context.environment();
@@ -89,6 +96,7 @@ final class SyncRequestHandler {
         this.scan = scan;
         this.cacheScan = cacheScan;
         this.keyCounts = keyCounts;
+        this.pinnedSlots = pinnedSlots;
         this.repairListener = repairListener;
         this.counters = counters;
     }
@@ -295,6 +303,7 @@ final class SyncRequestHandler {
                 case SyncRequest.SlotVersions m -> slotVersions(m);
                 case SyncRequest.Cells m -> cells(m);
                 case SyncRequest.Push m -> push(m);
+                case SyncRequest.Heads m when m.cutoff() != 0 -> fenceAndList(m);
                 case SyncRequest.Heads m -> heads(m);
                 case SyncRequest.CountKeys m -> countKeys(m);
                 case SyncRequest.Purge m -> purge(m);
@@ -449,6 +458,17 @@ final class SyncRequestHandler {
                     : new SyncReply.Shard(settings.shard(), settings.shards());
         }
 
+        /** Fences a cache, and then lists the pinned cells that it may have acknowledged before. */
+        private void fenceAndList(SyncRequest.Heads m) {
+            environment.replica().promises().fence(m.cache(), m.cutoff(), isDurable -> {
+                if (isDurable) {
+                    heads(m);
+                } else {
+                    end(refused(StorageFault.STOPPED, "could not store the cutoff of an eviction"));
+                }
+            });
+        }
+
         /**
          * Replies with one page of a cache's keys, and with the version of the cache's last clear in each partition.
          */
@@ -456,26 +476,44 @@ final class SyncRequestHandler {
             Ring ring = environment.ring().current();
             List<Integer> partitions = shardFor(m).select(m.partitions());
             BoundedPage<Head> page = new BoundedPage<>(settings.pageBytes());
-            Glob glob = m.pattern() == null ? null : new Glob(m.pattern());
-            cacheScan.run(
-                    ring,
-                    m.cache(),
-                    m.kind(),
-                    ring.slotsOf(partitions).within(m.firstSlot(), m.lastSlot()),
-                    m.after(),
-                    this::isActive,
-                    entry -> offer(entry, m, glob, page),
-                    (end, endSlot) -> sendPage(end, more -> {
-                        List<Optional<Version>> cleared = partitions.stream()
-                                .takeWhile(one -> more ? ring.firstSlot(one) <= endSlot : ring.lastSlot(one) < endSlot)
-                                .map(one -> Optional.ofNullable(environment
-                                        .replica()
-                                        .rangeTombstones()
-                                        .clearedUpTo(m.cache(), ring.firstSlot(one))))
-                                .toList();
-                        return new SyncReply.HeadsReply(
-                                request.id(), epoch(), shardFor(m), cleared, page.items(), more);
-                    }));
+            SlotSet slots = ring.slotsOf(partitions).within(m.firstSlot(), m.lastSlot());
+            CacheScan.Callback reply = (end, endSlot) -> sendPage(end, more -> {
+                List<Optional<Version>> cleared = partitions.stream()
+                        .takeWhile(one -> more ? ring.firstSlot(one) <= endSlot : ring.lastSlot(one) < endSlot)
+                        .map(one -> Optional.ofNullable(
+                                environment.replica().rangeTombstones().clearedUpTo(m.cache(), ring.firstSlot(one))))
+                        .toList();
+                return new SyncReply.HeadsReply(request.id(), epoch(), shardFor(m), cleared, page.items(), more);
+            });
+            if (m.cutoff() == 0) {
+                Glob glob = m.pattern() == null ? null : new Glob(m.pattern());
+                cacheScan.run(
+                        ring,
+                        m.cache(),
+                        m.kind(),
+                        slots,
+                        m.after(),
+                        this::isActive,
+                        entry -> offer(entry, m, glob, page),
+                        reply);
+            } else {
+                // Cells that will soon be due are renewed along with the others, so that their slot is rarely scanned.
+                long now = Version.before(environment.clock().wallMillis()).timestamp();
+                long upTo = m.cutoff() + Math.max(0, now - m.cutoff()) / 2;
+                pinnedSlots.scan(
+                        ring, m, slots, this::isActive, entry -> offerIfPinned(entry, upTo, page, m.limit()), reply);
+            }
+        }
+
+        /** Adds a pinned entry that is not newer than a timestamp, and returns whether the listing continues. */
+        private boolean offerIfPinned(KeyedCell entry, long upTo, BoundedPage<Head> page, int limit) {
+            if (!entry.key().isEntry()
+                    || !Cell.isPinned(entry.cell())
+                    || entry.cell().version().timestamp() > upTo) {
+                return skipUnmatched(entry, page, limit, MAX_UNPINNED_BYTES);
+            }
+            Head head = Head.of(entry);
+            return page.size() < limit && page.offer(head, WireBytes.of(head));
         }
 
         /** Adds an entry to the page if the request selects it, and returns whether the listing continues. */
@@ -485,7 +523,7 @@ final class SyncRequestHandler {
                 return true;
             }
             if (key.kind() != m.kind() || (glob != null && !glob.matches(key.bytes()))) {
-                return skipUnmatched(entry, page, m.limit());
+                return skipUnmatched(entry, page, m.limit(), MAX_UNMATCHED_BYTES);
             }
             Head head = Head.of(entry);
             if (m.changedSinceMillis() != 0
@@ -497,9 +535,9 @@ final class SyncRequestHandler {
         }
 
         /** Returns whether the listing continues. If not, the page ends with a key after which the next one resumes. */
-        private boolean skipUnmatched(KeyedCell entry, BoundedPage<Head> page, int limit) {
+        private boolean skipUnmatched(KeyedCell entry, BoundedPage<Head> page, int limit, int maxBytes) {
             unmatchedBytes += WireBytes.of(entry);
-            if (unmatchedBytes < MAX_UNMATCHED_BYTES) {
+            if (unmatchedBytes < maxBytes) {
                 return true;
             }
             if (page.size() < limit) {

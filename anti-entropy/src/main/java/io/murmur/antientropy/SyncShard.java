@@ -31,6 +31,7 @@ public final class SyncShard {
     private final SyncCounters counters = new SyncCounters();
     private final CachedSlotDigests cachedDigests;
     private final LiveKeyCounts keyCounts;
+    private final PinnedSlots pinnedSlots;
     private final SyncContext context;
     private final SyncRequestHandler source;
     private final RepairScheduler scheduler;
@@ -55,8 +56,9 @@ public final class SyncShard {
         CacheScan cacheScan = new CacheScan(intactScan, environment.storage()::scanCache, environment.clock());
         SteppedScan countingScan =
                 new SteppedScan(environment.storage()::scan, environment.timers(), LiveKeyCounts.STEP_SCALE);
-        this.keyCounts =
-                new LiveKeyCounts(new CacheScan(countingScan, environment.storage()::scanCache, environment.clock()));
+        CacheScan fastScan = new CacheScan(countingScan, environment.storage()::scanCache, environment.clock());
+        this.keyCounts = new LiveKeyCounts(fastScan);
+        this.pinnedSlots = new PinnedSlots(fastScan);
         this.context = new SyncContext(
                 environment.withRing(new RefreshingRingSource(environment.ring())),
                 settings,
@@ -70,9 +72,13 @@ public final class SyncShard {
                 new ScannedSlotDigests(damageTolerantScan, replicas),
                 counters);
         this.scheduler = new RepairScheduler(context, listener);
-        this.source = new SyncRequestHandler(context, intactScan, cacheScan, keyCounts, scheduler, counters);
+        this.source =
+                new SyncRequestHandler(context, intactScan, cacheScan, keyCounts, pinnedSlots, scheduler, counters);
         this.rebuilds = new PartitionRebuilder(context, this::catchUp);
-        environment.replica().observerRegistry().accept(cachedDigests.and(keyCounts));
+        environment
+                .replica()
+                .observerRegistry()
+                .accept(cachedDigests.and(keyCounts).and(pinnedSlots));
     }
 
     /** Starts scheduled repairs and rebuilds. Call once, after the first ring is available. */
@@ -91,6 +97,7 @@ public final class SyncShard {
     public void ringChanged() {
         refreshReplicationFactors();
         List.copyOf(running).forEach(PartitionBootstrap::checkRing);
+        pinnedSlots.retain(context.settings().replicas().get().keySet());
         source.ringChanged();
         scheduler.ringChanged();
         rebuilds.startIfDue();

@@ -12,7 +12,8 @@
  *   <li>{@link MerkleDiff} compares a partition with one other replica. {@link MerkleDiffPlan} and
  *       {@link KeyDifference} choose the data to transfer.
  *   <li>{@link SourceCall} sends one request, with retries. {@link RepairWriter} stores the received cells.
- *   <li>{@link SyncRequestHandler} serves the requests of other nodes.
+ *   <li>{@link SyncRequestHandler} serves the requests of other nodes. {@link PinnedSlots} finds the cells that an
+ *       eviction must not hide.
  *   <li>{@link SlotDigestProvider} provides slot digests. {@link CachedSlotDigests} caches them in a
  *       {@link MerkleTree}, and {@link ScannedSlotDigests} recomputes them.
  *   <li>{@link MerkleLeaves}, {@link LeafSums}, {@link Digests} and {@link EntryHash} compute the hashes.

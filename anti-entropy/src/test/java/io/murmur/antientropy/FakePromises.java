@@ -36,6 +36,11 @@ final class FakePromises implements PaxosPromises {
     }
 
     @Override
+    public void fence(String cache, long upTo, Consumer<Boolean> callback) {
+        callback.accept(true);
+    }
+
+    @Override
     public void beforeWrite(Key key, Version version) {
         writing.add(key);
     }

@@ -384,7 +384,8 @@ class SyncRequestHandlerTest {
                 limit,
                 changedSinceMillis,
                 null,
-                KeyKind.ENTRY);
+                KeyKind.ENTRY,
+                0);
     }
 
     private SyncReply.HeadsReply headsOf(SyncRequest.Heads request) {
@@ -448,7 +449,8 @@ class SyncRequestHandlerTest {
                 10,
                 0,
                 null,
-                KeyKind.SCRIPT));
+                KeyKind.SCRIPT,
+                0));
 
         assertThat(reply.heads()).extracting(SyncReply.Head::key).containsExactly(script);
         assertThat(storage.limits).hasSize(2);

@@ -7,8 +7,10 @@ import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheFullException;
 import io.murmur.client.CacheOptions;
+import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.QueueView;
 import io.murmur.client.RequestOptions;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.Await;
@@ -23,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,7 @@ import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -191,6 +195,39 @@ class BoundedCacheTest {
             assertThat(redis.run("XCLAIM s g b 0 1")).contains("first");
             assertThat(redis.run("XACK s g 1")).isEqualTo("1");
             assertThat(redis.run("XDEL s 1")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void idleQueuesSurviveFloodWhileNodeIsDown() throws Exception {
+        try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(100));
+                MurmurClient client = cluster.client()) {
+            Cache<String, String> cache = TestCluster.strings(client);
+            Duration visibility = Duration.ofMinutes(1);
+            List<QueueView<String>> small = IntStream.range(0, 20)
+                    .mapToObj(number -> cache.queueView("{jobs}" + number, Codec.string(), visibility))
+                    .toList();
+            small.forEach(queue -> queue.send("job"));
+            QueueView<String> paged = cache.queueView("paged", Codec.string(), visibility);
+            List<String> jobs = IntStream.range(0, 2_000)
+                    .mapToObj(number -> "job-" + number)
+                    .toList();
+            paged.sendAll(jobs);
+            // These values are newer than the queues, and in their partitions.
+            cache.put("{jobs}value", "value", QUORUM);
+            cache.put("{paged}value", "value", QUORUM);
+            cluster.stop("c");
+
+            IntStream.range(0, WRITTEN).forEach(key -> cache.put("key-" + key, "value", QUORUM));
+            Await.until("the values are evicted", () -> Iterables.all(cache.keys(), key -> !key.endsWith("}value")));
+
+            assertThat(small).allMatch(queue -> queue.size() == 1);
+            List<String> received = new ArrayList<>();
+            for (int batch = 0; batch < jobs.size() / 100; batch++) {
+                paged.receive(100, Duration.ZERO).forEach(message -> received.add(message.body()));
+            }
+            assertThat(received).isEqualTo(jobs);
         }
     }
 

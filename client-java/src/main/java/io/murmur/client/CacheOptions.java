@@ -11,7 +11,10 @@ import java.time.Duration;
  */
 public interface CacheOptions {
 
-    /** The policy that selects the values to evict when a cache exceeds its size limit. */
+    /**
+     * The policy that selects the values to evict when a cache exceeds its size limit. No policy evicts the messages of a
+     * {@link QueueView} without a TTL.
+     */
     enum Eviction {
         /** Evicts rarely read values (S3-FIFO). This is the default. */
         LFU,

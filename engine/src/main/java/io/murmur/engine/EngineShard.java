@@ -19,6 +19,7 @@ import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.datatypes.operation.CommitCoordinator;
+import io.murmur.datatypes.operation.EmptyQueues;
 import io.murmur.datatypes.operation.PreviewCoordinator;
 import io.murmur.datatypes.operation.ViewCoordinator;
 import io.murmur.datatypes.page.PageStore;
@@ -151,7 +152,7 @@ public final class EngineShard {
                 .mapToLong(store.purgeBoundaries(index)::of)
                 .max()
                 .orElseThrow());
-        this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares);
+        this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares, EmptyQueues::isUnused);
         this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
         this.watcher = new KeyWatcher(quorumEnvironment, quorumSettings.caches(), quorum.plans(), waiters);
         this.sync = new SyncShard(
@@ -166,7 +167,7 @@ public final class EngineShard {
                                 store.purgeBoundaries(index),
                                 store.rebuild(index),
                                 store.rangeTombstones(),
-                                quorum.promises(),
+                                testHooks.promises(quorum.promises()),
                                 observer -> store.observe(
                                         index,
                                         testHooks

@@ -2,6 +2,7 @@ package io.murmur.engine;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.datatypes.page.AtomicBackend;
@@ -41,6 +42,11 @@ public interface EngineTestHooks {
     /** Wraps the steps that remove unowned data. */
     default CleanupSteps cleanup(CleanupSteps steps) {
         return steps;
+    }
+
+    /** Wraps the promises that anti-entropy and key listings update. */
+    default PaxosPromises promises(PaxosPromises promises) {
+        return promises;
     }
 
     /** Wraps the hint store. */

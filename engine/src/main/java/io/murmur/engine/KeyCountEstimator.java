@@ -103,6 +103,7 @@ final class KeyCountEstimator {
                                 && ring.isOwner(self, partition, ring.replicas())
                                 && (slots == null || slots.get(ring.firstSlot(partition))),
                         name -> !SystemCache.is(name),
+                        Cell::isPinned,
                         SAMPLE_SIZE,
                         found -> counts.complete(found == null ? Map.of() : count(found))));
         return counts;

@@ -315,7 +315,8 @@ final class ShardRouter {
                 request.deadlineNanos(),
                 request.changedSinceMillis(),
                 request.prefix() == null ? null : Glob.prefixPattern(request.prefix()),
-                KeyKind.ENTRY);
+                KeyKind.ENTRY,
+                0);
         scanningShard(call.slots()).keys(call, callerLoop, outcome -> {
             ClientReply.Result result = switch (outcome) {
                 case KeysOutcome.ListedKeys page -> {

@@ -3,6 +3,7 @@ package io.murmur.cache;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.eviction.ShardEviction;
 import io.murmur.cache.eviction.SizeLimitShares;
+import io.murmur.cache.eviction.UnusedQueues;
 import io.murmur.cache.expiry.ExpiryNotifier;
 import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.cluster.CellObserver;
@@ -30,8 +31,12 @@ public final class CacheShard {
      * @param shares the same instance for all shards of the node
      */
     public CacheShard(
-            QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, SizeLimitShares shares) {
-        this.eviction = new ShardEviction(environment, settings, quorum, shares);
+            QuorumEnvironment environment,
+            QuorumSettings settings,
+            QuorumShard quorum,
+            SizeLimitShares shares,
+            UnusedQueues unusedQueues) {
+        this.eviction = new ShardEviction(environment, settings, quorum, shares, unusedQueues);
         this.changeReporter = new ChangeReporter(environment, settings, quorum);
         this.expiries = new ExpiryNotifier(environment, settings, quorum, changeReporter);
         quorum.setAccessListener(eviction);

@@ -1,14 +1,24 @@
 package io.murmur.cache;
 
 import io.murmur.cache.eviction.SizeLimitShares;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** A {@link ShardTestBench} whose shard also has eviction, expiry and change reporting. */
 public final class CacheBench extends ShardTestBench {
+
+    private static final Duration STEP = Duration.ofMillis(100);
 
     public final CacheShard cache;
 
@@ -32,7 +42,34 @@ public final class CacheBench extends ShardTestBench {
             long greatestTimestamp,
             SizeLimitShares shares) {
         super(ring, change, seed, greatestTimestamp);
-        cache = new CacheShard(environment, settings, shard, shares);
+        cache = new CacheShard(environment, settings, shard, shares, (cell, wallMillis) -> false);
+    }
+
+    /** Advances time. Meanwhile, live replicas report that they have no pinned cells when eviction asks for them. */
+    @Override
+    public void advance(Duration length) {
+        Duration rest = length;
+        do {
+            Duration step = rest.compareTo(STEP) < 0 ? rest : STEP;
+            super.advance(step);
+            rest = rest.minus(step);
+            answerListings();
+        } while (rest.isPositive());
+    }
+
+    private void answerListings() {
+        for (int index = 0; index < sent.size(); index++) {
+            NodeId replica = sent.get(index).to();
+            if (sent.get(index).message() instanceof SyncRequest.Heads request && request.cutoff() != 0) {
+                sent.remove(index--);
+                List<Optional<Version>> cleared =
+                        Collections.nCopies(request.partitions().size(), Optional.empty());
+                receive(
+                        replica,
+                        new SyncReply.HeadsReply(
+                                request.id(), ring.epoch(), SyncReply.Shard.ONLY, cleared, List.of(), false));
+            }
+        }
     }
 
     @Override

@@ -89,7 +89,8 @@ public final class DataAdapter implements DataBackend {
                 query.deadlineNanos(),
                 0,
                 query.pattern(),
-                query.kind());
+                query.kind(),
+                0);
         engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case KeysOutcome.ListedKeys page -> onPage.accept(new KeyPage(page.live(), page.rest(), page.last()));

@@ -23,6 +23,34 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
         return rule;
     }
 
+    /**
+     * Returns the rule that requires half of each region's replicas. Such a set has a replica in common with every
+     * majority, whether of one region or of all.
+     */
+    public static QuorumRule intersectingAllMajorities(ReplicaPlan plan) {
+        QuorumRule rule = new QuorumRule(new int[plan.listCount()], new int[plan.listCount()][plan.regionCount()]);
+        for (int list = 0; list < plan.listCount(); list++) {
+            for (int region = 0; region < plan.regionCount(); region++) {
+                int half = Math.ceilDiv(Integer.bitCount(plan.list(list) & plan.region(region)), 2);
+                rule.requiredPerRegion[list][region] = half;
+                rule.requiredTotal[list] += half;
+            }
+        }
+        return rule;
+    }
+
+    /** Returns this rule without its requirements on the next replica list. */
+    public QuorumRule inCurrentList() {
+        return requiredTotal.length == 1
+                ? this
+                : new QuorumRule(new int[] {requiredTotal[0]}, new int[][] {requiredPerRegion[0]});
+    }
+
+    /** Returns the replicas of the lists to which this rule applies, as a bit mask. */
+    public int candidates(ReplicaPlan plan) {
+        return requiredTotal.length == 1 ? plan.list(0) : plan.all();
+    }
+
     private void require(Consistency level, ReplicaPlan plan, int list) {
         switch (level) {
             case Consistency.Count count -> requiredTotal[list] = count.replicas();
@@ -82,11 +110,6 @@ public record QuorumRule(int[] requiredTotal, int[][] requiredPerRegion) {
     /** Returns whether these replicas satisfy the rule in the current replica list, ignoring the next one. */
     public boolean isMetInCurrentList(int replicas, ReplicaPlan plan) {
         return isMetIn(0, replicas, plan);
-    }
-
-    /** Returns how many of these replicas count towards the quorum of the current owners, ignoring the next owners. */
-    public int countedInCurrentList(int replicas, ReplicaPlan plan) {
-        return countedIn(0, replicas, plan);
     }
 
     /** Returns the quorum size among the current owners, ignoring the next owners. */

@@ -21,6 +21,8 @@ import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.QuorumRule;
+import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -183,7 +185,14 @@ public final class KeyScanner {
                             limit,
                             call.changedSinceMillis(),
                             call.changedSinceMillis() == 0 ? call.pattern() : null,
-                            call.kind());
+                            call.kind(),
+                            call.cutoff());
+                }
+
+                @Override
+                QuorumRule rule(ReplicaPlan plan) {
+                    // A fence must also hold among the next owners, and in regions that write on their own.
+                    return call.cutoff() == 0 ? super.rule(plan) : QuorumRule.intersectingAllMajorities(plan);
                 }
 
                 @Override
@@ -227,7 +236,9 @@ public final class KeyScanner {
             after = merged.last();
             if (call.changedSinceMillis() == 0) {
                 keys.addAll(merged.live(environment.clock().wallMillis()));
-                merged.keysToRead().stream().filter(keys::contains).forEach(toRead::add);
+                if (call.cutoff() == 0) {
+                    merged.keysToRead().stream().filter(keys::contains).forEach(toRead::add);
+                }
             } else {
                 keys.addAll(merged.changed(call.cache(), call.changedSinceMillis()));
             }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param pattern the {@link io.murmur.model.Glob} that live keys must match, or null for all keys; ignored for changed
  *     keys
  * @param kind the kind of the keys; see {@link io.murmur.cluster.message.SyncRequest.Heads}
+ * @param cutoff 0, or the timestamp of a planned eviction by age; see {@link #ofPinned}
  */
 public record KeysCall(
         String cache,
@@ -29,7 +30,8 @@ public record KeysCall(
         long deadlineNanos,
         long changedSinceMillis,
         byte @Nullable [] pattern,
-        KeyKind kind) {
+        KeyKind kind,
+        long cutoff) {
 
     /** Creates a request for the keys of live entries. */
     public KeysCall(
@@ -40,6 +42,17 @@ public record KeysCall(
             @Nullable Consistency level,
             long deadlineNanos,
             byte @Nullable [] pattern) {
-        this(cache, slots, after, limit, level, deadlineNanos, 0, pattern, KeyKind.ENTRY);
+        this(cache, slots, after, limit, level, deadlineNanos, 0, pattern, KeyKind.ENTRY, 0);
+    }
+
+    /**
+     * Creates a request for the keys whose {@linkplain io.murmur.model.Cell#isPinned pinned} cells an eviction up to
+     * the timestamp {@code cutoff} would hide. No further such cell can be acknowledged in the listed slots. The pages
+     * may also contain other keys.
+     */
+    public static KeysCall ofPinned(
+            String cache, SlotSet slots, @Nullable Key after, int limit, long deadlineNanos, long cutoff) {
+        return new KeysCall(
+                cache, slots, after, limit, Consistency.QUORUM, deadlineNanos, 0, null, KeyKind.ENTRY, cutoff);
     }
 }

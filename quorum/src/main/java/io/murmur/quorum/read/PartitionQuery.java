@@ -72,9 +72,9 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         private int replied;
         private int rejected;
 
-        Responses(ReplicaPlan plan, Consistency level) {
+        Responses(ReplicaPlan plan, QuorumRule rule) {
             this.plan = plan;
-            this.rule = plan.rule(level);
+            this.rule = rule;
         }
     }
 
@@ -106,6 +106,11 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
 
     abstract void onFailure(Failure failure);
 
+    /** Returns the replies that a partition needs. */
+    QuorumRule rule(ReplicaPlan plan) {
+        return plan.rule(level).inCurrentList();
+    }
+
     final void start() {
         Ring ring = environment.ring().current();
         pending.clear();
@@ -113,7 +118,8 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         // Partitions with the same owners query the same replicas.
         Map<List<NodeId>, Integer> chosen = new HashMap<>();
         for (int partition : partitions) {
-            Responses responses = new Responses(context.plans().plan(ring.firstSlot(partition), cache), level);
+            ReplicaPlan plan = context.plans().plan(ring.firstSlot(partition), cache);
+            Responses responses = new Responses(plan, rule(plan));
             pending.put(partition, responses);
             if (chosen.computeIfAbsent(responses.plan.owners(), owners -> choose(responses)) == 0) {
                 onUnavailable(responses);
@@ -128,7 +134,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
     private int choose(Responses responses) {
         ReplicaPlan plan = responses.plan;
         int alive = alive(responses);
-        if (!responses.rule.isMetInCurrentList(alive, plan)) {
+        if (!responses.rule.isMetBy(alive, plan)) {
             return 0;
         }
         return plan.isJoint()
@@ -137,7 +143,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
     }
 
     private int alive(Responses responses) {
-        return context.plans().alive(responses.plan) & responses.plan.list(0);
+        return context.plans().alive(responses.plan) & responses.rule.candidates(responses.plan);
     }
 
     private void onUnavailable(Responses responses) {
@@ -150,8 +156,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         timer = context.plans().scheduleLivenessRetry(deadlineNanos, responses.plan, alive, this::start);
         if (timer == null) {
             fail(new Failure.Unavailable(
-                    responses.rule.countedInCurrentList(alive, responses.plan),
-                    responses.rule.requiredInCurrentList()));
+                    responses.rule.counted(alive, responses.plan), responses.rule.required(alive, responses.plan)));
         }
     }
 
@@ -213,7 +218,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
             if (responses != null) {
                 isNeeded = true;
                 responses.replied |= 1 << responses.plan.indexOf(from);
-                if (responses.rule.isMetInCurrentList(responses.replied, responses.plan)) {
+                if (responses.rule.isMetBy(responses.replied, responses.plan)) {
                     pending.remove(partition);
                 }
             }
@@ -252,8 +257,8 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
                 rejection != null
                         ? rejection
                         : new Failure.Timeout(
-                                responses.rule.countedInCurrentList(responses.replied, responses.plan),
-                                responses.rule.requiredInCurrentList(),
+                                responses.rule.counted(responses.replied, responses.plan),
+                                responses.rule.required(responses.replied, responses.plan),
                                 Failure.Effect.NONE));
     }
 

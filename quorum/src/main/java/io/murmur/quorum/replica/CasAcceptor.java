@@ -17,6 +17,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +74,9 @@ public final class CasAcceptor implements PaxosPromises {
 
     /** The number of evicting range tombstones received in each slot. */
     private final int[] evictions = new int[Slots.COUNT];
+
+    /** For each cache, the timestamp up to which pinned cells are not acknowledged. */
+    private final Map<String, Long> fences = new HashMap<>();
 
     private long highestPromise;
     private Predicate<Key> isLocked = key -> false;
@@ -162,6 +166,13 @@ public final class CasAcceptor implements PaxosPromises {
         }
         Version promised = new Version(floor, NodeId.GREATEST);
         return known != null && known.isAfter(promised) ? known : promised;
+    }
+
+    /** Returns the {@linkplain #fence fence} that preempts a cell, or null if none does. */
+    @Nullable
+    Version preemptingFence(Key key, Cell cell) {
+        Long fence = Cell.isPinned(cell) ? fences.get(key.cache()) : null;
+        return fence == null || cell.version().timestamp() > fence ? null : new Version(fence, NodeId.GREATEST);
     }
 
     /** Records that a cell or ballot with this version has arrived. */
@@ -522,6 +533,17 @@ public final class CasAcceptor implements PaxosPromises {
     @Override
     public long timestamp() {
         return highestPromise;
+    }
+
+    @Override
+    public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
+        if (clock.millisTooFarAhead(new Version(timestamp, NodeId.GREATEST)) > 0) {
+            callback.accept(false);
+            return;
+        }
+        fences.merge(cache, timestamp, Math::max);
+        updateHighestPromise(timestamp);
+        storage.promise(timestamp, outcome -> callback.accept(outcome instanceof PromiseOutcome.Recorded));
     }
 
     @Override

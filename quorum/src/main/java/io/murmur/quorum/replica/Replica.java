@@ -209,9 +209,7 @@ public final class Replica {
                 Version version = write.cell().version();
                 hybridClock.observe(version);
                 boolean isClear = RangeTombstone.isKey(write.key());
-                Version promised = isClear
-                        ? versionBlockingClear(write, arrivedNanos)
-                        : acceptor.preemptingBallot(write.key(), version);
+                Version promised = isClear ? versionBlockingClear(write, arrivedNanos) : versionPreempting(write);
                 boolean mayBeMissed = acceptor.mayHaveRetiredPromise(write.key(), version);
                 if (promised != null || RangeTombstone.isEviction(write.key(), version)) {
                     acceptor.beforeWrite(write.key(), version);
@@ -274,6 +272,11 @@ public final class Replica {
             }
 
             @Override
+            public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
+                acceptor.fence(cache, timestamp, callback);
+            }
+
+            @Override
             public void beforeWrite(Key key, Version version) {
                 acceptor.beforeWrite(key, version);
                 acceptor.recordArrival(key, version);
@@ -315,6 +318,12 @@ public final class Replica {
             storage.uses().set(before);
             callback.accept(outcome);
         });
+    }
+
+    /** Returns the ballot or fence that a write must exceed to be acknowledged, or null if it already does. */
+    private @Nullable Version versionPreempting(PeerRequest.Write write) {
+        Version ballot = acceptor.preemptingBallot(write.key(), write.cell().version());
+        return ballot != null ? ballot : acceptor.preemptingFence(write.key(), write.cell());
     }
 
     /**
@@ -537,10 +546,13 @@ public final class Replica {
         Version highest = highestBallot(accept);
         hybridClock.observe(highest);
         acceptor.recordArrival(key, highest);
-        Version conflicting =
-                acceptor.repeatsOperation(key, accept.links().getFirst()) && acceptor.isPromisedAhead(key, version)
-                        ? version
-                        : acceptor.accept(key, version, accept.next(), accept.id());
+        Version conflicting = acceptor.preemptingFence(key, accept.cell());
+        if (conflicting == null) {
+            conflicting =
+                    acceptor.repeatsOperation(key, accept.links().getFirst()) && acceptor.isPromisedAhead(key, version)
+                            ? version
+                            : acceptor.accept(key, version, accept.next(), accept.id());
+        }
         if (conflicting != null) {
             rejectProposal(accept, epoch, conflicting, reply);
             return;

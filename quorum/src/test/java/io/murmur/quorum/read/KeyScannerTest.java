@@ -247,6 +247,20 @@ class KeyScannerTest {
     }
 
     @Test
+    void listingOfPinnedKeysAlsoNeedsTheNextOwners() {
+        bench.adopt(Layouts.moving(2, Layouts.members(5), Layouts.nodes(1, 2, 3), Layouts.nodes(3, 4, 5)));
+        bench.shard.keys(
+                KeysCall.ofPinned("cache", SlotSet.range(SLOT, SLOT), null, 10, bench.inFiveSeconds(), 1),
+                outcomes::add);
+
+        Layouts.nodes(1, 2, 4).forEach(this::replyWithPage);
+        assertThat(outcomes).isEmpty();
+        replyWithPage(Layouts.node(5));
+
+        assertListed();
+    }
+
+    @Test
     void rejectsLevelAny() {
         list(Consistency.ANY);
 
@@ -277,7 +291,8 @@ class KeyScannerTest {
                         bench.nanos() + 1_000_000_000L,
                         millis,
                         null,
-                        KeyKind.ENTRY),
+                        KeyKind.ENTRY,
+                        0),
                 outcomes::add);
     }
 

@@ -432,6 +432,15 @@ class AcceptorTest {
     }
 
     @Test
+    void newOwnersInheritFenceButOtherCellsStaySettled() {
+        bench.shard.promises().fence(KEY.cache(), BALLOT.timestamp(), kept -> {});
+        bench.storage.held.put(KEY, cell(EARLIER));
+
+        assertThat(bench.shard.promises().timestamp()).isEqualTo(BALLOT.timestamp());
+        assertThat(read().settledState()).isEqualTo(SettledState.SETTLED);
+    }
+
+    @Test
     void directWriteBelowPromiseIsUnsettled() {
         prepare(BALLOT);
 

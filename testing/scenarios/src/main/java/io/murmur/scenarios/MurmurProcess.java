@@ -6,6 +6,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
@@ -366,6 +367,11 @@ final class MurmurProcess implements SimulatedProcess {
         }
 
         @Override
+        public PaxosPromises promises(PaxosPromises promises) {
+            return mutant.mutatePromises(promises);
+        }
+
+        @Override
         public Hints hints(Hints hints) {
             return mutant.mutateHints(profile.hints(hints));
         }
@@ -536,7 +542,7 @@ final class MurmurProcess implements SimulatedProcess {
     private StoreSettings store(int partitions) {
         IntUnaryOperator shardOfSlot = slot -> slot / (Slots.COUNT / partitions) % shards;
         StoreSettings defaults = StoreSettings.of(shards, shardOfSlot);
-        int fileBytes = profile == SimulationProfile.QUEUES ? 25 * SMALL_FILE_BYTES : SMALL_FILE_BYTES;
+        int fileBytes = profile.hasQueues() ? 25 * SMALL_FILE_BYTES : SMALL_FILE_BYTES;
         return new StoreSettings(
                 shards,
                 shardOfSlot,

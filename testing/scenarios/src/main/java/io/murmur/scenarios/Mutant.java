@@ -5,6 +5,7 @@ import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Hints;
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
@@ -2494,6 +2495,101 @@ enum Mutant {
         }
     },
 
+    /** An eviction by age assumes that the other replicas have no queue that the evicting one lacks. */
+    LIST_ONLY_LOCAL_QUEUES("QueueEvictionTest#keepsQueueThatTheEvictingReplicaHasMissed") {
+        @Override
+        boolean ignoresNetworkPartitions() {
+            return true;
+        }
+
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return environment.withNetwork((to, message) -> {
+                if (message instanceof SyncRequest.Heads m && m.cutoff() != 0 && !to.equals(environment.id())) {
+                    Message assumed = new SyncReply.HeadsReply(
+                            m.id(),
+                            m.epoch(),
+                            SyncReply.Shard.ONLY,
+                            Collections.nCopies(m.partitions().size(), Optional.empty()),
+                            List.of(),
+                            false);
+                    environment.shard().execute(() -> process.receive(to, assumed));
+                } else {
+                    environment.network().send(to, message);
+                }
+            });
+        }
+    },
+
+    /** A replica does not notice the queues that are written after it has scanned their slot. */
+    MISS_QUEUES_AFTER_SCAN("QueueEvictionTest#keepsQueuesCreatedDuringEvictions") {
+        @Override
+        CellObserver mutateObserver(CellObserver observer) {
+            return new CellObserver() {
+                @Override
+                public void changed(Key key, @Nullable Cell previous, Cell now) {
+                    overwritten(key, now, true);
+                }
+
+                @Override
+                public void overwritten(Key key, Cell written, boolean isVisible) {
+                    observer.overwritten(key, new Cell.Tombstone(written.version()), isVisible);
+                }
+
+                @Override
+                public void changed(int firstSlot, int lastSlot) {
+                    observer.changed(firstSlot, lastSlot);
+                }
+            };
+        }
+    },
+
+    /** An eviction by age hides a transaction's intent, and with it the queue that it contains. */
+    EVICT_LOCKED_QUEUE("QueueEvictionTest#keepsQueueInsideAbandonedIntent") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return withHeads(message, head -> !head.needsRead());
+        }
+    },
+
+    /** An eviction by age hides a queue whose renewal has failed before. */
+    EVICT_QUEUE_AFTER_FAILED_RENEWAL("QueueEvictionTest#skipsOnlyThePartitionWhoseQueueCannotBeRenewed") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            Set<SyncReply.Head> listed = new HashSet<>();
+            return environment.withNetwork(
+                    (to, message) -> environment.network().send(to, withHeads(message, listed::add)));
+        }
+    },
+
+    /** A replica acknowledges a queue below the cutoff of an eviction for which it has already listed its queues. */
+    SKIP_EVICTION_FENCE("QueueEvictionTest#keepsQueueCreatedWithOldBallotAfterTheListing") {
+        @Override
+        PaxosPromises mutatePromises(PaxosPromises promises) {
+            return new PaxosPromises() {
+                @Override
+                public long timestamp() {
+                    return promises.timestamp();
+                }
+
+                @Override
+                public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
+                    promises.raiseFloor(firstSlot, lastSlot, timestamp, callback);
+                }
+
+                @Override
+                public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
+                    callback.accept(true);
+                }
+
+                @Override
+                public void beforeWrite(Key key, Version version) {
+                    promises.beforeWrite(key, version);
+                }
+            };
+        }
+    },
+
     /** A write that is older than a clear but arrives after it becomes visible. */
     ACCEPT_WRITE_OLDER_THAN_CLEAR {
         @Override
@@ -3152,6 +3248,19 @@ enum Mutant {
         return renumbered(previous, report, changes);
     }
 
+    /** Removes some keys from a replica's key listing. */
+    private static Message withHeads(Message message, Predicate<SyncReply.Head> isKept) {
+        return message instanceof SyncReply.HeadsReply m && !m.more()
+                ? new SyncReply.HeadsReply(
+                        m.id(),
+                        m.epoch(),
+                        m.shard(),
+                        m.cleared(),
+                        m.heads().stream().filter(isKept).toList(),
+                        false)
+                : message;
+    }
+
     /** Returns an atomic operation that reports success without changing anything. */
     private static UpdateFunction<Boolean> skipped() {
         return (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
@@ -3269,6 +3378,11 @@ enum Mutant {
 
     /** Runs when the engine has opened its store. */
     void onOpen(ReplicaStore store) {}
+
+    /** Returns the promises that anti-entropy and key listings update. */
+    PaxosPromises mutatePromises(PaxosPromises promises) {
+        return promises;
+    }
 
     /** Returns the hint store that the node uses. */
     Hints mutateHints(Hints hints) {

@@ -12,6 +12,7 @@ import io.murmur.simulation.BankWorkload;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.CutsScenario;
+import io.murmur.simulation.FloodedQueuesWorkload;
 import io.murmur.simulation.HealingScenario;
 import io.murmur.simulation.LockWorkload;
 import io.murmur.simulation.PlainWorkload;
@@ -63,6 +64,7 @@ enum Scenario {
     REGIONS("--regions", seed -> new Setup(RegionWorkload.FACTORY, SimulationProfile.REGIONAL, changingIn(5, seed))),
     LOCKS("--locks", seed -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, changingIn(3, seed))),
     QUEUES("--queues", seed -> new Setup(QueueWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
+    QUEUES_BOUNDED("--queues --bounded", Scenario::boundedQueues),
     BANK("--bank", seed -> new Setup(BankWorkload::new, SimulationProfile.QUEUES, changingIn(3, seed))),
     KEPT("--kept", seed -> new Setup(PlainWorkload::new, SimulationProfile.KEPT, changingIn(5, seed))),
     FOLLOWED("--followed", seed -> followed(PlainWorkload::new, feedProfile(seed), seed)),
@@ -153,6 +155,13 @@ enum Scenario {
     private static Simulation atomicBounded(long seed) {
         SimulationProfile profile = seed % 11 < 2 ? YOUNG_MARKS : seed % 11 < 4 ? OLD_MARKS : evicting(seed);
         return new Setup(AtomicWorkload::new, profile, changingIn(5, seed));
+    }
+
+    /** One seed in three changes the ring, and half of those also change replication factors. */
+    private static Simulation boundedQueues(long seed) {
+        SimulationProfile profile = seed % 5 < 2 ? SimulationProfile.BYTES_QUEUES : SimulationProfile.BOUNDED_QUEUES;
+        return new Setup(
+                FloodedQueuesWorkload::new, profile, profile.settings(false, seed % 6 == 0), changingIn(3, seed));
     }
 
     private static Simulation followed(Workload.Factory workload, SimulationProfile profile, long seed) {

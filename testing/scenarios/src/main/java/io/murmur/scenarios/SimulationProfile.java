@@ -63,6 +63,12 @@ enum SimulationProfile {
     /** Like {@link #PAGED}, with larger memtables, so that not every change of a stream causes a flush. */
     QUEUES(BRIEF.hintWindow, BRIEF.purgeAfter, 0),
 
+    /** Like {@link #QUEUES}, with LRU eviction above a few more entries than there are queues. */
+    BOUNDED_QUEUES(new CacheSizeLimit(Long.MAX_VALUE, 12, CacheSizeLimit.Eviction.LRU)),
+
+    /** Like {@link #BOUNDED_QUEUES}, with S3-FIFO eviction and a size limit that the queues can exceed. */
+    BYTES_QUEUES(new CacheSizeLimit(8_000, Long.MAX_VALUE, CacheSizeLimit.Eviction.LFU)),
+
     /** Like {@link #HINTS_ALONE}, and unreachable pages are deleted. */
     PAGED_WITHOUT_REPAIR(LONG.hintWindow, LONG.purgeAfter, 0),
 
@@ -154,8 +160,12 @@ enum SimulationProfile {
         return this == ROUNDS_ALONE ? Hints.NONE : real;
     }
 
+    boolean hasQueues() {
+        return this == QUEUES || this == BOUNDED_QUEUES || this == BYTES_QUEUES;
+    }
+
     boolean hasCollections() {
-        return this == PAGED || this == QUEUES || this == PAGED_WITHOUT_REPAIR || this == PAGED_BYTES;
+        return this == PAGED || hasQueues() || this == PAGED_WITHOUT_REPAIR || this == PAGED_BYTES;
     }
 
     /** Returns whether anti-entropy is enabled. */

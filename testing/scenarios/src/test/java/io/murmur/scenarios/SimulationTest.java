@@ -48,6 +48,7 @@ class SimulationTest {
                 new Run(Scenario.LOCKS, 3, 150),
                 new Run(Scenario.BANK, 1, 60),
                 new Run(Scenario.QUEUES, 3, 60),
+                new Run(Scenario.QUEUES_BOUNDED, 1, 60),
                 new Run(Scenario.BOUNDED, 6, 35),
                 new Run(Scenario.UPGRADE, 3, 40),
                 new Run(Scenario.IDENTITY, 40, 200),

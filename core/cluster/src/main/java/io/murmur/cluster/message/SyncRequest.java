@@ -156,6 +156,9 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     replica may end a page at a key that does not match, which it reports as a tombstone
      * @param kind the kind of the keys. Any but {@link KeyKind#ENTRY} needs cluster version 5, and has no pattern.
      *     Entries are then treated like keys that do not match
+     * @param cutoff 0, or the timestamp of a planned eviction by age, which needs cluster version 5. The replica then
+     *     {@linkplain io.murmur.cluster.PaxosPromises#fence fences} the cache, and lists only
+     *     {@linkplain io.murmur.model.Cell#isPinned pinned} entries: all up to this timestamp, and some newer ones
      */
     record Heads(
             long id,
@@ -169,7 +172,8 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             int limit,
             long changedSinceMillis,
             byte @Nullable [] pattern,
-            KeyKind kind)
+            KeyKind kind,
+            long cutoff)
             implements KeysRequest {
         // NullAway does not see the annotation of the array in a compact constructor.
         public Heads(
@@ -184,7 +188,8 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
                 int limit,
                 long changedSinceMillis,
                 byte @Nullable [] pattern,
-                KeyKind kind) {
+                KeyKind kind,
+                long cutoff) {
             checkCount(limit, MAX_HEADS);
             if (pattern != null && kind != KeyKind.ENTRY) {
                 throw new IllegalArgumentException("only entries can be listed by pattern");
@@ -201,11 +206,14 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.changedSinceMillis = changedSinceMillis;
             this.pattern = pattern;
             this.kind = kind;
+            this.cutoff = cutoff;
         }
 
         @Override
         public int sinceVersion() {
-            return kind == KeyKind.ENTRY && partitions.size() == 1 ? ClusterVersion.V4 : ClusterVersion.V5;
+            return kind == KeyKind.ENTRY && cutoff == 0 && partitions.size() == 1
+                    ? ClusterVersion.V4
+                    : ClusterVersion.V5;
         }
     }
 

@@ -193,6 +193,7 @@ final class SyncCodec {
             out.writeVarint(m.changedSinceMillis());
             if (isV5(m)) {
                 out.writeCount(m.kind().code(), MAX_KIND);
+                out.writeVarint(m.cutoff());
                 out.writeByte(m.pattern() == null ? 0 : 1);
             }
             if (m.pattern() != null) {
@@ -299,6 +300,7 @@ final class SyncCodec {
         int limit = atLeastOne(in.readCount(SyncRequest.MAX_HEADS));
         long sinceMillis = in.readVarint();
         KeyKind kind = type == HEADS_V5 ? KeyKind.of(in.readCount(MAX_KIND)) : KeyKind.ENTRY;
+        long cutoff = type == HEADS_V5 ? in.readVarint() : 0;
         boolean hasPattern = type == HEADS_V5 ? in.readBoolean() : type == MATCHING_HEADS;
         if (hasPattern && kind != KeyKind.ENTRY) {
             throw new MalformedException("only entries can be listed by pattern");
@@ -316,7 +318,8 @@ final class SyncCodec {
                 limit,
                 sinceMillis,
                 pattern,
-                kind);
+                kind,
+                cutoff);
     }
 
     static void write(WireWriter out, SyncReply reply) {

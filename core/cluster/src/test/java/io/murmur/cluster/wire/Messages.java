@@ -832,7 +832,8 @@ final class Messages {
                                 limit,
                                 since,
                                 after != null && limit % 2 == 0 ? Glob.prefixPattern(after.bytes()) : null,
-                                limit % 4 == 1 ? KeyKind.SCRIPT : KeyKind.ENTRY)));
+                                limit % 4 == 1 ? KeyKind.SCRIPT : KeyKind.ENTRY,
+                                limit % 4 == 3 ? since : 0)));
         kinds.put(
                 SyncRequest.CountKeys.class,
                 Combinators.combine(

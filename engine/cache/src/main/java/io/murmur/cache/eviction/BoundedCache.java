@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.DoubleBinaryOperator;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +58,9 @@ final class BoundedCache {
     /** Upper bound on the estimated fraction of eviction candidates that are renewed. */
     private static final double MAX_RENEWED_SHARE = 0.8;
 
+    /** Pinned values must fill this many samples in a row, because one sample can overestimate a few large queues. */
+    private static final int FULL_SAMPLES = 3;
+
     private final QuorumEnvironment environment;
     private final Evictor evictor;
     private CacheSettings settings;
@@ -98,6 +101,15 @@ final class BoundedCache {
     private boolean isRenewing;
     private int maxRenewals;
 
+    /** Number of evictions by age that are renewing pinned cells. */
+    private int pinnedRenewals;
+
+    /** Whether the last eviction by age had to skip a partition, because its pinned cells could not be renewed. */
+    private boolean isBlocked;
+
+    /** Number of consecutive samples in which the cache had values that must not be evicted, and no room for more. */
+    private long fullSamples;
+
     /** When eviction became urgent, or an eviction by age last completed in all its partitions. */
     private long progressNanos;
 
@@ -121,6 +133,7 @@ final class BoundedCache {
         settings = changed;
         addLarge(1);
         minUsage = Double.POSITIVE_INFINITY;
+        fullSamples = 0;
     }
 
     double entries() {
@@ -234,13 +247,18 @@ final class BoundedCache {
     }
 
     /**
-     * Returns whether writes must be rejected, because unevictable values fill the size limit or values arrive faster
-     * than they can be evicted individually.
+     * Returns whether writes must be rejected, because unevictable values fill the size limit, values arrive faster
+     * than they can be evicted individually, or too few replicas are available to evict them.
      */
     boolean isFull(NodeUsage node) {
-        return !settings.sizeLimit().eviction().isAccessBased()
-                && (Math.max(shareOfShardLimit(pinnedEntries, pinnedBytes, node), node.pinned) >= 1
-                        || usageIgnoringOtherCaches(node) > Math.max(URGENT_USAGE, MAX_GROWTH * minUsage));
+        if (settings.sizeLimit().eviction().isAccessBased()) {
+            return (fullSamples >= FULL_SAMPLES && isFilledByPinned(node)) || (isBlocked && isUrgent && isStuck());
+        }
+        return isFilledByPinned(node) || usageIgnoringOtherCaches(node) > Math.max(URGENT_USAGE, MAX_GROWTH * minUsage);
+    }
+
+    private boolean isFilledByPinned(NodeUsage node) {
+        return Math.max(shareOfShardLimit(pinnedEntries, pinnedBytes, node), node.pinned) >= 1;
     }
 
     /**
@@ -258,6 +276,7 @@ final class BoundedCache {
     void evict(ShardSample.Result found, long sampledNanos, NodeUsage node) {
         double used = used(node);
         minUsage = Math.min(minUsage, usageIgnoringOtherCaches(node));
+        fullSamples = Math.round(pinnedEntries) > 0 && isFilledByPinned(node) ? fullSamples + 1 : 0;
         if (used <= 1) {
             withinLimitNanos = nowNanos();
         } else {
@@ -278,19 +297,20 @@ final class BoundedCache {
         EvictionChoice choice = EvictionChoice.of(settings.sizeLimit().eviction(), sample, used, this::isOnProbation);
         BitSet slots = evictor.slots(settings, inAllPartitions);
         if (!isBusy && !choice.singles().isEmpty()) {
-            evictEach(choice.singles().stream()
-                    .filter(value -> slots.get(value.key().slot()))
-                    .toList());
+            evictEach(
+                    choice.singles().stream()
+                            .filter(value -> slots.get(value.key().slot()))
+                            .toList(),
+                    value -> !settings.sizeLimit().eviction().isAccessBased() || isOnProbation(value));
         }
-        if (choice.shareByAge() > 0 && nowNanos() - lastAgeEvictionNanos >= PAUSE_NANOS && (!isRenewing || isStuck())) {
+        if (choice.shareByAge() > 0
+                && nowNanos() - lastAgeEvictionNanos >= PAUSE_NANOS
+                && pinnedRenewals == 0
+                && (!isRenewing || isStuck())) {
             // Used values are renewed, so select more values than must be evicted.
             double share = Math.min(MAX_SHARE, choice.shareByAge() / (1 - renewedShare));
-            long youngest = Version.before(environment.clock().wallMillis() - MIN_AGE_MILLIS)
-                    .timestamp();
-            List<Value> victims = sample.oldest(share).stream()
-                    .filter(value -> Long.compareUnsigned(value.timestamp(), youngest) <= 0)
-                    .toList();
-            evictByAge(victims, slots, found);
+            List<Value> victims = oldest(sample, share);
+            evictByAge(victims, slots, found, sample);
             if (!found.isComplete() && sample.values().size() < RELIABLE_SAMPLE_SIZE) {
                 // Small samples would reflect this eviction only slowly, and each of them would trigger another.
                 double left = 1 - Math.min(sample.shareOf(victims), choice.shareByAge());
@@ -298,6 +318,15 @@ final class BoundedCache {
                 bytes *= left;
             }
         }
+    }
+
+    /** Returns the oldest values that make up a fraction of the sample, without those that are too young to evict. */
+    private List<Value> oldest(EvictionChoice.Sample sample, double share) {
+        long youngest = Version.before(environment.clock().wallMillis() - MIN_AGE_MILLIS)
+                .timestamp();
+        return sample.oldest(share).stream()
+                .filter(value -> Long.compareUnsigned(value.timestamp(), youngest) <= 0)
+                .toList();
     }
 
     private boolean isStuck() {
@@ -339,26 +368,27 @@ final class BoundedCache {
     }
 
     private boolean mayEvict(Value value) {
-        return settings.sizeLimit().eviction().mayEvict(value.expiresAtMillis());
+        return !value.isPinned() && settings.sizeLimit().eviction().mayEvict(value.expiresAtMillis());
     }
 
     private boolean isOnProbation(Value value) {
         return environment.storage().uses().of(value.key()).isOnProbation();
     }
 
-    private void evictEach(List<Value> values) {
+    private void evictEach(List<Value> values, Predicate<Value> isStillChosen) {
         lastSingleEvictionNanos = nowNanos();
         if (!values.isEmpty()) {
             runningEvictions++;
             evictor.evictEach(
                     values,
-                    value -> !settings.sizeLimit().eviction().isAccessBased() || isOnProbation(value),
+                    isStillChosen,
                     evictedCount ->
                             onEvictionDone(evictedCount, values.getLast().timestamp()));
         }
     }
 
-    private void evictByAge(List<Value> victims, BitSet localSlots, ShardSample.Result found) {
+    private void evictByAge(
+            List<Value> victims, BitSet localSlots, ShardSample.Result found, EvictionChoice.Sample sample) {
         int[] localVictimSlots = victims.stream()
                 .mapToInt(value -> value.key().slot())
                 .filter(localSlots::get)
@@ -376,22 +406,27 @@ final class BoundedCache {
         long upTo = victims.getLast().timestamp();
         // A small cache has values in only a few partitions, but its eviction tombstones may be in any.
         boolean areFew = found.isComplete() && found.evictionTombstones().getOrDefault(settings.name(), 0) <= entries;
-        BitSet slots =
-                areFew ? IntStream.of(localVictimSlots).collect(BitSet::new, BitSet::set, BitSet::or) : localSlots;
+        BitSet slots = areFew ? evictor.wholePartitionsOf(localVictimSlots) : localSlots;
+        boolean isCheaperIndividually =
+                sample.isEnough() && pinnedUpTo(upTo, found) > victims.size() + sample.evictionTombstones();
         CacheSettings settingsAtStart = settings;
         Consumer<Evictor.Renewals> evictTheRest = renewals -> {
-            BitSet safe = new BitSet();
-            // If the size limit or the policy has changed, these values may no longer be evictable.
-            if (settingsAtStart.equals(settings)) {
-                safe.or(slots);
-                safe.andNot(renewals.failedSlots());
-            }
-            evictor.evictByAge(settings, upTo, safe);
-            if (safe.equals(slots)) {
-                progressNanos = nowNanos();
-            }
             renewedShare = (renewedShare + Math.min(MAX_RENEWED_SHARE, renewals.renewed() / chosen)) / 2;
-            onEvictionDone(Math.round(chosen * safe.cardinality() / slots.cardinality()) - renewals.renewed(), upTo);
+            BitSet individually = isCheaperIndividually ? slots : evictor.unavailableSlots(settings, slots);
+            if (!individually.isEmpty()) {
+                evictOldestIndividually(victims, without(individually, renewals.failedSlots()), found, sample);
+            }
+            BitSet byAge = without(without(slots, individually), renewals.failedSlots());
+            pinnedRenewals++;
+            evictor.evictByAge(settingsAtStart, upTo, byAge, done -> {
+                pinnedRenewals--;
+                isBlocked = !isCheaperIndividually && !(individually.isEmpty() && done.equals(byAge));
+                if (done.equals(slots)) {
+                    progressNanos = nowNanos();
+                }
+                onEvictionDone(
+                        Math.round(chosen * done.cardinality() / slots.cardinality()) - renewals.renewed(), upTo);
+            });
         };
         lastAgeEvictionNanos = nowNanos();
         runningEvictions++;
@@ -406,6 +441,32 @@ final class BoundedCache {
                 evictTheRest.accept(renewals);
             });
         }
+    }
+
+    /** Returns the number of sampled values that an eviction by age would have to renew because they are pinned. */
+    private long pinnedUpTo(long timestamp, ShardSample.Result found) {
+        return values(found).stream()
+                .filter(value -> value.isPinned() && value.timestamp() <= timestamp)
+                .count();
+    }
+
+    /** Replaces an eviction by age in some slots. The victims that were used have already been renewed. */
+    private void evictOldestIndividually(
+            List<Value> victims, BitSet slots, ShardSample.Result found, EvictionChoice.Sample sample) {
+        // Only sampled values can be evicted, so they must make up for the others.
+        double share = Math.min(MAX_SHARE, sample.shareOf(victims) * found.scale());
+        long upTo = victims.getLast().timestamp();
+        evictEach(
+                (found.isComplete() ? victims : oldest(sample, share))
+                        .stream().filter(value -> slots.get(value.key().slot())).toList(),
+                value -> value.timestamp() <= upTo
+                        || environment.storage().uses().of(value.key()).uses() == 0);
+    }
+
+    private static BitSet without(BitSet slots, BitSet removed) {
+        BitSet rest = (BitSet) slots.clone();
+        rest.andNot(removed);
+        return rest;
     }
 
     private void onEvictionDone(long evictedCount, long timestamp) {

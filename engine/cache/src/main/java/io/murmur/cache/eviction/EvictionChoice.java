@@ -65,9 +65,14 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
             long wallMillis,
             ToLongFunction<Value> weight) {
 
-        /** Returns the oldest values that together make up the given fraction of the sample's weight. */
+        /** Returns the oldest unpinned values that together make up the given fraction of the sample's weight. */
         List<Value> oldest(double share) {
-            return first(values.stream().sorted(OLDEST_FIRST).toList(), share);
+            return first(
+                    values.stream()
+                            .filter(value -> !value.isPinned())
+                            .sorted(OLDEST_FIRST)
+                            .toList(),
+                    share);
         }
 
         private List<Value> first(List<Value> ordered, double share) {
@@ -91,7 +96,7 @@ record EvictionChoice(List<Value> singles, double shareByAge) {
         /** Returns the matching values that may be evicted, in the given order. */
         private List<Value> candidates(Predicate<Value> filter, Comparator<Value> order) {
             return values.stream()
-                    .filter(value -> value.key().kind().isEvictable() && filter.test(value))
+                    .filter(value -> value.key().kind().isEvictable() && !value.isPinned() && filter.test(value))
                     .sorted(order)
                     .toList();
         }

@@ -63,7 +63,8 @@ final class EvictionScheduler {
         this.quorum = quorum;
         this.counters = counters;
         this.shares = shares;
-        this.largeRoots = new LargeRoots(environment.storage(), environment.clock(), caches::containsKey);
+        this.largeRoots =
+                new LargeRoots(environment.storage(), environment.clock(), caches::containsKey, evictor::isPinned);
     }
 
     LargeRoots largeRoots() {
@@ -117,6 +118,7 @@ final class EvictionScheduler {
                 ring,
                 partition -> isLocal(ring, partition),
                 caches::containsKey,
+                evictor::isPinned,
                 new ShardSample.Extent(
                         crowdedSlot.orElseGet(() -> environment.random().nextInt(Slots.COUNT)),
                         SAMPLE_SIZE,

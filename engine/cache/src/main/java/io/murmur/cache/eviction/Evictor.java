@@ -10,17 +10,18 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
-import java.time.Duration;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.ListIterator;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * values of the partition that are not newer. It behaves like an unacknowledged deletion: a read finds the newest value
  * or none, never an older one, and replicas that miss the range tombstone get it from the others. Used values are first
  * renewed by an atomic operation that changes only their version, so they are newer than the range tombstone (CLOCK:
- * Corbató 1968).
+ * Corbató 1968). So are {@linkplain Cell#isPinned pinned} cells, without exception ({@link PinnedRenewals}).
  *
  * <p><b>Individually.</b> An atomic operation replaces the value with an {@linkplain Cell#evictionTombstoneExpiry
  * eviction tombstone}, unless the key has been overwritten.
@@ -46,9 +47,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the shard's thread.
  */
 final class Evictor {
-
-    /** Maximum concurrent atomic operations per eviction. */
-    private static final int MAX_IN_FLIGHT = 32;
 
     /** Maximum used values considered for renewal per eviction. Any further ones are evicted. */
     private static final int MAX_RENEWAL_CANDIDATES = 150_000;
@@ -62,8 +60,10 @@ final class Evictor {
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final QuorumShard quorum;
+    private final UnusedQueues unusedQueues;
 
-    Evictor(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum) {
+    Evictor(QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, UnusedQueues unusedQueues) {
+        this.unusedQueues = unusedQueues;
         this.environment = environment;
         this.settings = settings;
         this.quorum = quorum;
@@ -97,22 +97,72 @@ final class Evictor {
         return !ring.isMoving(partition) || ring.replicationChange() != null;
     }
 
-    /**
-     * Evicts all values up to a timestamp from the partitions that contain any of the slots. Does not wait for replies.
-     */
-    void evictByAge(CacheSettings cache, long upToTimestamp, BitSet slots) {
+    /** Returns whether no policy may evict a value. */
+    boolean isPinned(Cell.Live value) {
+        return Cell.isPinned(value)
+                && supportsPinning()
+                && !unusedQueues.contains(value, environment.clock().wallMillis());
+    }
+
+    private boolean supportsPinning() {
+        return environment.ring().current().version() >= ClusterVersion.V5;
+    }
+
+    /** Returns the slots of those partitions in which too few replicas are alive to find all pinned cells. */
+    BitSet unavailableSlots(CacheSettings cache, BitSet slots) {
         Ring ring = environment.ring().current();
-        slots.stream()
-                .map(ring::partitionOf)
-                .distinct()
-                .filter(partition -> mayEvictIn(ring, partition))
-                .forEach(partition -> {
-                    int firstSlot = ring.firstSlot(partition);
-                    quorum.writeUnacknowledged(
-                            RangeTombstone.key(cache.name(), firstSlot, firstSlot + ring.slotsPerPartition() - 1),
-                            RangeTombstone.evicting(upToTimestamp),
-                            quorum.plans().plan(firstSlot, cache));
-                });
+        BitSet unavailable = new BitSet();
+        for (int partition : partitionsOf(slots)) {
+            ReplicaPlan plan = quorum.plans().plan(ring.firstSlot(partition), cache);
+            if (supportsPinning()
+                    && !QuorumRule.intersectingAllMajorities(plan)
+                            .isMetBy(quorum.plans().alive(plan), plan)) {
+                addPartition(ring.firstSlot(partition), unavailable);
+            }
+        }
+
+        return unavailable;
+    }
+
+    private List<Integer> partitionsOf(BitSet slots) {
+        Ring ring = environment.ring().current();
+        return ring.partitionsOf(SlotSet.of(slots), ring.partitions());
+    }
+
+    /**
+     * Evicts all values up to a timestamp, except pinned ones, from the partitions that contain any of the slots. Skips a
+     * partition if its pinned cells cannot be renewed, or the cache's settings have changed.
+     *
+     * @param callback receives the slots of the partitions that were not skipped
+     */
+    void evictByAge(CacheSettings cache, long upToTimestamp, BitSet slots, Consumer<BitSet> callback) {
+        BitSet evicted = new BitSet();
+        IntConsumer evictPartition = partition -> {
+            Ring ring = environment.ring().current();
+            if (mayEvictIn(ring, partition) && cache.equals(settings.caches().get(cache.name()))) {
+                int firstSlot = ring.firstSlot(partition);
+                quorum.writeUnacknowledged(
+                        RangeTombstone.key(cache.name(), firstSlot, ring.lastSlot(partition)),
+                        RangeTombstone.evicting(upToTimestamp),
+                        quorum.plans().plan(firstSlot, cache));
+                addPartition(firstSlot, evicted);
+            }
+        };
+        Runnable onEnd = () -> callback.accept(evicted);
+        if (supportsPinning()) {
+            new PinnedRenewals(
+                            environment,
+                            quorum,
+                            cache.name(),
+                            upToTimestamp,
+                            (key, done) -> renewPinned(cache, key, upToTimestamp, done),
+                            evictPartition,
+                            onEnd)
+                    .start(partitionsOf(slots));
+        } else {
+            partitionsOf(slots).forEach(evictPartition::accept);
+            onEnd.run();
+        }
     }
 
     /**
@@ -123,11 +173,12 @@ final class Evictor {
      */
     void evictEach(List<Value> values, Predicate<Value> isStillChosen, IntConsumer callback) {
         new ThrottledBatch<>(
+                        environment.timers(),
                         values,
                         () -> Integer.MAX_VALUE,
                         (value, done) -> {
                             if (isStillChosen.test(value)) {
-                                evict(value, done);
+                                evict(value.key(), value.timestamp(), done);
                             } else {
                                 done.accept(EvictionResult.UNCHANGED);
                             }
@@ -136,12 +187,28 @@ final class Evictor {
                 .start();
     }
 
-    private void evict(Value value, Consumer<EvictionResult> callback) {
+    /** Evicts a key's value if its version still has the given timestamp. */
+    private void evict(Key key, long timestamp, Consumer<EvictionResult> callback) {
+        CacheSettings cache = settings.caches().get(key.cache());
+        if (cache == null) {
+            callback.accept(EvictionResult.FAILED);
+            return;
+        }
+        ReplicaPlan plan = quorum.plans().plan(key, cache.replicas());
+        Consistency level = quorum.plans().rewriteLevel(plan);
+        boolean seesAllRegions = levelOfAllRegions(plan) != null;
+        if (!seesAllRegions && cache.sizeLimit().eviction().isAccessBased() && supportsPinning()) {
+            // Eviction by age is impossible now, so each region must be able to evict on its own.
+            level = quorum.plans().isAvailable(plan, level) ? level : Consistency.LOCAL_SERIAL;
+        }
         update(
-                value.key(),
+                key,
+                level,
                 (current, wallMillis) -> current != null
-                                && current.version().timestamp() == value.timestamp()
-                                && mayEvict(value.key(), current)
+                                && current.version().timestamp() == timestamp
+                                && mayEvict(key, current)
+                                // Another region may have sent a message to a queue that is unused here.
+                                && (seesAllRegions ? !isPinned(current) : !Cell.isPinned(current))
                         ? new UpdateFunction.Update.Put<>(
                                 TypedValue.EVICTED,
                                 Cell.evictionTombstoneExpiry(current.version()),
@@ -191,22 +258,35 @@ final class Evictor {
                             .reversed())
                     .toList();
             BitSet failedSlots = new BitSet();
-            BiConsumer<AccessCounters.AccessCount, Consumer<EvictionResult>> work =
-                    (used, done) -> renew(used.key(), upToTimestamp, evictionsToSurvive(used, isMainQueue), outcome -> {
+            BiConsumer<AccessCounters.AccessCount, Consumer<EvictionResult>> work = (used, done) ->
+                    renew(cache, used.key(), upToTimestamp, evictionsToSurvive(used, isMainQueue), outcome -> {
                         if (outcome == EvictionResult.FAILED) {
-                            addPartition(used.key(), failedSlots);
+                            addPartition(used.key().slot(), failedSlots);
                         }
                         done.accept(outcome);
                     });
             new ThrottledBatch<>(
-                            candidates, limit, work, renewed -> callback.accept(new Renewals(renewed, failedSlots)))
+                            environment.timers(),
+                            candidates,
+                            limit,
+                            work,
+                            renewed -> callback.accept(new Renewals(renewed, failedSlots)))
                     .start();
         });
     }
 
-    private void addPartition(Key key, BitSet slots) {
+    /** Returns all slots of the partitions that contain the given ones, because a range tombstone covers them all. */
+    BitSet wholePartitionsOf(int[] slots) {
+        BitSet whole = new BitSet();
+        for (int slot : slots) {
+            addPartition(slot, whole);
+        }
+        return whole;
+    }
+
+    private void addPartition(int slot, BitSet slots) {
         Ring ring = environment.ring().current();
-        int firstSlot = ring.firstSlot(ring.partitionOf(key.slot()));
+        int firstSlot = ring.firstSlot(ring.partitionOf(slot));
         slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
     }
 
@@ -218,19 +298,27 @@ final class Evictor {
         return used.uses() - (isMainQueue && !used.isPromoted() ? 1 : 0);
     }
 
-    private void renew(Key key, long upToTimestamp, int evictionsToSurvive, Consumer<EvictionResult> callback) {
-        update(
-                key,
-                new Renewal(upToTimestamp),
-                // Other replicas may have replied first. The read waits for the local write, which resets the use
-                // count.
-                outcome -> environment.storage().read(key, ignored -> {
-                    int remaining = outcome == EvictionResult.FAILED
-                            ? evictionsToSurvive
-                            : Math.min(evictionsToSurvive - 1, MAX_USES_AFTER_RENEWAL);
-                    environment.storage().uses().set(new AccessCounters.AccessCount(key, remaining, true));
-                    callback.accept(outcome);
-                }));
+    private void renew(
+            CacheSettings cache,
+            Key key,
+            long upToTimestamp,
+            int evictionsToSurvive,
+            Consumer<EvictionResult> callback) {
+        // Other replicas may have replied first. The read waits for the local write, which resets the use count.
+        Consumer<EvictionResult> onDone = outcome -> environment.storage().read(key, ignored -> {
+            int remaining = outcome == EvictionResult.FAILED
+                    ? evictionsToSurvive
+                    : Math.min(evictionsToSurvive - 1, MAX_USES_AFTER_RENEWAL);
+            environment.storage().uses().set(new AccessCounters.AccessCount(key, remaining, true));
+            callback.accept(outcome);
+        });
+        Consistency level = levelOfAllRegions(quorum.plans().plan(key, cache.replicas()));
+        if (level == null) {
+            // A renewal could undo a deletion in the unreachable region, so let the value be evicted.
+            onDone.accept(EvictionResult.UNCHANGED);
+        } else {
+            update(key, level, new Renewal(upToTimestamp), onDone);
+        }
     }
 
     /** Gives a value a new version, unless it is already newer than a timestamp. */
@@ -249,30 +337,62 @@ final class Evictor {
         }
     }
 
-    private enum EvictionResult {
-        CHANGED,
-        UNCHANGED,
-        FAILED
+    /** Rewrites a key whatever it holds, which supersedes any write in flight. Returns whether it is an unused queue. */
+    private record PinnedRenewal(UnusedQueues unusedQueues) implements UpdateFunction<Boolean> {
+
+        @Override
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            return current == null
+                    ? new Update.Keep<>(false)
+                    : new Update.Put<>(
+                            current.value(), current.expiresAtMillis(), unusedQueues.contains(current, wallMillis));
+        }
+
+        @Override
+        public boolean isRewrite() {
+            return true;
+        }
+
+        @Override
+        public boolean isFence() {
+            return true;
+        }
+    }
+
+    /** Gives a key a version above {@code cutoff}, and then evicts it if it is an unused queue. */
+    private void renewPinned(CacheSettings cache, Key key, long cutoff, Consumer<EvictionResult> callback) {
+        Consistency level = levelOfAllRegions(quorum.plans().plan(key, cache.replicas()));
+        if (level == null) {
+            callback.accept(EvictionResult.FAILED);
+            return;
+        }
+        quorum.updateInBackground(key, level, new PinnedRenewal(unusedQueues), outcome -> {
+            // The renewal may have joined a batch whose ballot was prepared long ago.
+            if (!(outcome instanceof CasOutcome.Done<Boolean> done)
+                    || done.version() == null
+                    || done.version().timestamp() <= cutoff) {
+                callback.accept(EvictionResult.FAILED);
+            } else if (done.result()) {
+                evict(key, done.version().timestamp(), ignored -> callback.accept(EvictionResult.CHANGED));
+            } else {
+                callback.accept(EvictionResult.CHANGED);
+            }
+        });
+    }
+
+    /** Returns the level at which an atomic operation sees the changes of every region, or null if one is unreachable. */
+    private @Nullable Consistency levelOfAllRegions(ReplicaPlan plan) {
+        Consistency level = quorum.plans().rewriteLevel(plan);
+        return plan.isWithinLocalRegion() || level.equals(Consistency.EACH_QUORUM) ? level : null;
     }
 
     /** Changes a key atomically, unless its value is known to be gone. */
-    private void update(Key key, UpdateFunction<EvictionResult> change, Consumer<EvictionResult> callback) {
+    private void update(
+            Key key, Consistency level, UpdateFunction<EvictionResult> change, Consumer<EvictionResult> callback) {
         Storage.ReadOutcome.Found local = environment.storage().readFromMemory(key);
         if (local != null
                 && local.cell() != null
                 && Cell.visible(local.cell(), environment.clock().wallMillis()) == null) {
-            callback.accept(EvictionResult.UNCHANGED);
-            return;
-        }
-        CacheSettings cache = settings.caches().get(key.cache());
-        if (cache == null) {
-            callback.accept(EvictionResult.FAILED);
-            return;
-        }
-        ReplicaPlan plan = quorum.plans().plan(key, cache.replicas());
-        Consistency level = quorum.plans().rewriteLevel(plan);
-        if (change.isRewrite() && !plan.isWithinLocalRegion() && !level.equals(Consistency.EACH_QUORUM)) {
-            // A renewal could undo a deletion in the unreachable region, so let the value be evicted.
             callback.accept(EvictionResult.UNCHANGED);
             return;
         }
@@ -284,41 +404,5 @@ final class Evictor {
                         outcome instanceof CasOutcome.Done<EvictionResult> done
                                 ? done.result()
                                 : EvictionResult.FAILED));
-    }
-
-    /** Runs an operation on each item with bounded concurrency, yielding to the event loop between items. */
-    private final class ThrottledBatch<T> {
-
-        private final ListIterator<T> remaining;
-        private final IntSupplier limit;
-        private final BiConsumer<T, Consumer<EvictionResult>> work;
-        private final IntConsumer callback;
-        private int workers = MAX_IN_FLIGHT;
-        private int changed;
-
-        ThrottledBatch(
-                List<T> all, IntSupplier limit, BiConsumer<T, Consumer<EvictionResult>> work, IntConsumer callback) {
-            this.remaining = all.listIterator();
-            this.limit = limit;
-            this.work = work;
-            this.callback = callback;
-        }
-
-        void start() {
-            for (int worker = 0; worker < MAX_IN_FLIGHT; worker++) {
-                next();
-            }
-        }
-
-        private void next() {
-            if (remaining.hasNext() && remaining.nextIndex() < limit.getAsInt()) {
-                work.accept(remaining.next(), outcome -> {
-                    changed += outcome == EvictionResult.CHANGED ? 1 : 0;
-                    environment.timers().after(Duration.ZERO, this::next);
-                });
-            } else if (--workers == 0) {
-                callback.accept(changed);
-            }
-        }
     }
 }

@@ -29,9 +29,11 @@ final class LargeRoots implements CellObserver {
     private final Storage storage;
     private final Clock clock;
     private final Predicate<String> isBounded;
+    private final Predicate<Cell.Live> isPinned;
     private final Set<Key> keys = new LinkedHashSet<>();
 
-    LargeRoots(Storage storage, Clock clock, Predicate<String> isBounded) {
+    LargeRoots(Storage storage, Clock clock, Predicate<String> isBounded, Predicate<Cell.Live> isPinned) {
+        this.isPinned = isPinned;
         this.storage = storage;
         this.clock = clock;
         this.isBounded = isBounded;
@@ -67,7 +69,7 @@ final class LargeRoots implements CellObserver {
                 if (outcome instanceof Storage.ReadOutcome.Found found) {
                     Cell.Live live = Cell.visible(found.cell(), clock.wallMillis());
                     if (live != null && collectionBytes(live) >= MIN_BYTES) {
-                        values.add(Value.of(key, live));
+                        values.add(Value.of(key, live, isPinned));
                     } else {
                         keys.remove(key);
                     }

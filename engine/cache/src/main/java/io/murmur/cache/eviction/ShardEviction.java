@@ -28,10 +28,19 @@ public final class ShardEviction implements AccessListener {
      * @param shares the same instance for all shards of the node
      */
     public ShardEviction(
-            QuorumEnvironment environment, QuorumSettings settings, QuorumShard quorum, SizeLimitShares shares) {
+            QuorumEnvironment environment,
+            QuorumSettings settings,
+            QuorumShard quorum,
+            SizeLimitShares shares,
+            UnusedQueues unusedQueues) {
         this.accessReporter = new AccessReporter(environment, settings, quorum.plans());
         this.scheduler = new EvictionScheduler(
-                environment, settings, new Evictor(environment, settings, quorum), quorum, counters, shares);
+                environment,
+                settings,
+                new Evictor(environment, settings, quorum, unusedQueues),
+                quorum,
+                counters,
+                shares);
     }
 
     /** Switches to the current cache definitions and their size limits. */

@@ -53,6 +53,7 @@ public final class ShardSample {
     private final Executor loop;
     private final IntPredicate owned;
     private final Predicate<String> wanted;
+    private final Predicate<Cell.Live> isPinned;
     private final int firstSlot;
     private final int targetCells;
     private final long maxCells;
@@ -89,16 +90,18 @@ public final class ShardSample {
      * @param timestamp timestamp of its version
      * @param bytes its size according to {@link CacheSizeLimit#bytesOf}, plus the pages of a collection
      * @param expiresAtMillis its expiry time, as in {@link Cell.Live}
+     * @param isPinned whether no policy may evict it
      */
-    public record Value(Key key, long timestamp, long bytes, long expiresAtMillis) {
-        static Value of(Key key, Cell.Live cell) {
+    public record Value(Key key, long timestamp, long bytes, long expiresAtMillis, boolean isPinned) {
+        static Value of(Key key, Cell.Live cell, Predicate<Cell.Live> isPinned) {
             long pageBytes =
                     Math.max(0, LargeRoots.collectionBytes(cell) - cell.value().length());
             return new Value(
                     key,
                     cell.version().timestamp(),
                     CacheSizeLimit.bytesOf(key, cell) + pageBytes,
-                    cell.expiresAtMillis());
+                    cell.expiresAtMillis(),
+                    isPinned.test(cell));
         }
     }
 
@@ -137,8 +140,10 @@ public final class ShardSample {
             Executor loop,
             IntPredicate owned,
             Predicate<String> wanted,
+            Predicate<Cell.Live> isPinned,
             Extent extent,
             Consumer<@Nullable Result> callback) {
+        this.isPinned = isPinned;
         this.storage = storage;
         this.clock = clock;
         this.loop = loop;
@@ -156,6 +161,7 @@ public final class ShardSample {
      * @param loop the shard's event loop, which runs other tasks between pages
      * @param owned selects the partitions of this shard that this node owns
      * @param wanted selects the caches to sample
+     * @param isPinned selects the values that no policy may evict
      * @param callback called once, with null if the storage could not be read
      */
     public static void take(
@@ -165,9 +171,18 @@ public final class ShardSample {
             Ring ring,
             IntPredicate owned,
             Predicate<String> wanted,
+            Predicate<Cell.Live> isPinned,
             Extent extent,
             Consumer<@Nullable Result> callback) {
-        new ShardSample(storage, clock, loop, slot -> owned.test(ring.partitionOf(slot)), wanted, extent, callback)
+        new ShardSample(
+                        storage,
+                        clock,
+                        loop,
+                        slot -> owned.test(ring.partitionOf(slot)),
+                        wanted,
+                        isPinned,
+                        extent,
+                        callback)
                 .step();
     }
 
@@ -207,7 +222,7 @@ public final class ShardSample {
             Cell.Live live = Cell.visible(entry.cell(), now);
             largest = Math.max(largest, live == null ? 0 : live.value().length());
             if (live != null && isWanted && owned.test(slot)) {
-                Value value = Value.of(entry.key(), live);
+                Value value = Value.of(entry.key(), live, isPinned);
                 add(value);
                 if (value.bytes() >= LargeRoots.MIN_BYTES && live.value().isPaged()) {
                     largeRoots.add(value);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class EvictionChoiceTest {
 
     private static final List<Value> VALUES = IntStream.range(0, 1000)
-            .mapToObj(i -> new Value(Key.of("cache", "key-" + i), i, 100, i % 2 == 0 ? Cell.NEVER : 90_000 - i))
+            .mapToObj(i -> new Value(Key.of("cache", "key-" + i), i, 100, i % 2 == 0 ? Cell.NEVER : 90_000 - i, false))
             .toList();
 
     /** At this usage the excess is slightly more than 45 values. */

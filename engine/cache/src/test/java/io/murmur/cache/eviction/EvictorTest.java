@@ -152,9 +152,26 @@ class EvictorTest {
         assertThat(marksTo(THIRD)).isEmpty();
 
         bench.dead.add(SECOND);
-        bench.dead.add(THIRD);
-        bench.advance(TWO_SAMPLES);
+        bench.advance(Duration.ofSeconds(3));
         assertThat(bench.storage.held.keySet()).anyMatch(RangeTombstone::isKey);
+    }
+
+    @Test
+    void rejectsWritesInsteadOfEvictingByAgeWithoutMajority() {
+        storeValues(SELF);
+        bench.dead.addAll(List.of(SECOND, THIRD));
+
+        runEviction();
+        bench.advance(Duration.ofSeconds(25));
+        assertThat(bench.shard.isFull("small")).isFalse();
+        bench.advance(Duration.ofSeconds(10));
+
+        assertThat(bench.shard.isFull("small")).isTrue();
+        assertThat(bench.storage.held.keySet()).noneMatch(RangeTombstone::isKey);
+
+        bench.dead.clear();
+        bench.advance(TWO_SAMPLES);
+        assertThat(bench.shard.isFull("small")).isFalse();
     }
 
     @Test

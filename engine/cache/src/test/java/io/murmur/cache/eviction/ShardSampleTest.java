@@ -41,6 +41,7 @@ class ShardSampleTest {
                 bench.ring,
                 partition -> true,
                 cache -> true,
+                Cell::isPinned,
                 new ShardSample.Extent(slot, SAMPLE_SIZE, Long.MAX_VALUE),
                 result -> found.add(Objects.requireNonNull(result)));
         while (!loop.isEmpty()) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueOperations {
 
-    private static final byte[] GROUP = "workers".getBytes(US_ASCII);
+    static final byte[] GROUP = "workers".getBytes(US_ASCII);
     private static final byte[] BODY = "body".getBytes(US_ASCII);
     private static final byte[] RECEIVED = "java".getBytes(US_ASCII);
     private static final byte[] EXTENDED = "java-extended".getBytes(US_ASCII);
@@ -286,6 +287,11 @@ final class QueueOperations {
 
     private void reassign(PendingEntry delivery, byte[] consumer, long deliveredMillis) {
         ensureGroup().assign(new PendingEntry(delivery.id(), consumer, deliveredMillis, delivery.deliveryCount()));
+    }
+
+    static boolean isJavaConsumer(byte[] name) {
+        return Stream.of(RECEIVED, EXTENDED, RELEASED, ConsumerGroup.DELAYED.getBytes(US_ASCII))
+                .anyMatch(consumer -> Arrays.equals(consumer, name));
     }
 
     private static boolean isOwnedBy(PendingEntry delivery, byte[] consumer) {

@@ -169,6 +169,26 @@ class QueueOperationsTest {
         assertThatThrownBy(() -> send(Opcode.QUEUE_SEND_DELAYED, 1, 1)).hasMessageContaining("last possible ID");
     }
 
+    @Test
+    void drainedQueueIsUnusedAfterTenSecondsUnlessItHasDelayedMessages() {
+        send(Opcode.QUEUE_SEND, 3000, 0);
+        run(Opcode.QUEUE_RELEASE_DELAYED, receive(1), 0);
+        nowMillis++;
+        for (int batch = 0; batch < 30; batch++) {
+            assertThat(isUnusedAfter(DAY)).isFalse();
+            run(Opcode.QUEUE_ACKNOWLEDGE, receive(100));
+        }
+
+        assertThat(isUnusedAfter(9_000)).isFalse();
+        assertThat(isUnusedAfter(10_000)).isTrue();
+        send(Opcode.QUEUE_SEND_DELAYED, 1, 2 * DAY);
+        assertThat(isUnusedAfter(DAY)).isFalse();
+    }
+
+    private boolean isUnusedAfter(long millis) {
+        return EmptyQueues.isUnused(requireNonNull(cell), nowMillis + millis);
+    }
+
     private void setHistory(StreamHistory history) {
         change(stream -> {
             stream.setHistory(history);
