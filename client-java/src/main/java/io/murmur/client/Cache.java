@@ -637,6 +637,9 @@ public interface Cache<K, V> {
     /** Returns a view of the Redis sorted set at a key, like {@link #mapView}. */
     <E> SortedSetView<E> sortedSetView(K key, Codec<E> memberCodec);
 
+    /** Returns a view of the Redis list at a key, like {@link #mapView}. */
+    <E> ListView<E> listView(K key, Codec<E> elementCodec);
+
     /**
      * Returns a view of the Redis stream at a key as a work queue, like {@link #mapView}.
      *

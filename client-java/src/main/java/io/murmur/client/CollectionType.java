@@ -8,7 +8,7 @@ public enum CollectionType {
     SET,
     /** A Redis sorted set; see {@link SortedSetView}. */
     SORTED_SET,
-    /** A Redis list. */
+    /** A Redis list; see {@link ListView}. */
     LIST,
     /** A Redis stream; see {@link QueueView}. */
     STREAM

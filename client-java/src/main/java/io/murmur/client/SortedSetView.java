@@ -12,6 +12,9 @@ import java.util.OptionalLong;
  * ascending order, and may skip or repeat a member whose score changes. A score of NaN causes an
  * {@link InvalidRequestException}. See {@link CollectionView} for other errors and thread-safety.
  *
+ * <p>Bounds on scores are inclusive, and may be infinite. To exclude a bound, pass {@code Math.nextUp(min)} or
+ * {@code Math.nextDown(max)}.
+ *
  * @param <E> the type of the members
  */
 public interface SortedSetView<E> extends CollectionView, Iterable<ScoredMember<E>> {
@@ -25,16 +28,13 @@ public interface SortedSetView<E> extends CollectionView, Iterable<ScoredMember<
     OptionalLong reverseRank(E member);
 
     /**
-     * Returns members in ascending order.
-     *
-     * @param offset the number of members to skip, at least 0
-     * @param count the maximum number of members, from 1 to 10,000
-     * @throws IllegalArgumentException if an argument is out of range
+     * Returns the members with the given ranks, in ascending order. The result is from one instant if it has at most
+     * 10,000 members and 15 MiB, and is otherwise read in several requests.
      */
-    List<ScoredMember<E>> range(long offset, int count);
+    List<ScoredMember<E>> range(IndexRange ranks);
 
-    /** Returns members like {@link #range}, but in descending order from the highest score. */
-    List<ScoredMember<E>> reverseRange(long offset, int count);
+    /** Returns members like {@link #range}, but in descending order, in which the highest score has rank 0. */
+    List<ScoredMember<E>> reverseRange(IndexRange ranks);
 
     /** Returns the members with scores from {@code min} to {@code max}, inclusive. Iteration fetches the members. */
     Iterable<ScoredMember<E>> rangeByScore(double min, double max);
@@ -56,6 +56,12 @@ public interface SortedSetView<E> extends CollectionView, Iterable<ScoredMember<
 
     /** Removes the members, and returns how many existed. */
     long removeAll(Collection<? extends E> members);
+
+    /** Removes the members with the given ranks, and returns their number. */
+    long removeRange(IndexRange ranks);
+
+    /** Removes the members with scores from {@code min} to {@code max}, inclusive, and returns their number. */
+    long removeRangeByScore(double min, double max);
 
     /** Removes and returns the member with the lowest score; empty if there are no members. */
     Optional<ScoredMember<E>> pollFirst();

@@ -3,10 +3,10 @@ package io.murmur.client;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The result of {@link Cache#ttl}. Immutable. */
+/** The TTL of a value, collection or field; see {@link Cache#ttl}. Immutable. */
 public interface TtlResult {
 
-    /** Returns whether the key had a value. */
+    /** Returns whether the key or field had a value. */
     boolean exists();
 
     /**

@@ -3,33 +3,54 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
+import io.murmur.client.ChangeEvent;
+import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
+import io.murmur.client.CollectionType;
+import io.murmur.client.IndexRange;
 import io.murmur.client.InvalidRequestException;
+import io.murmur.client.ListView;
+import io.murmur.client.LoadingOptions;
 import io.murmur.client.MapView;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.MurmurException;
 import io.murmur.client.QueueMessage;
 import io.murmur.client.QueueView;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.ScoredMember;
 import io.murmur.client.SetView;
 import io.murmur.client.SortedSetView;
+import io.murmur.client.TtlResult;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.ConcurrentModificationException;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.ListIterator;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,12 +60,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the Java client's collection views together with a Redis client. */
 @Timeout(60)
 class CollectionViewsTest {
     private static final Codec<String> TEXT = Codec.string();
     private static final Duration HOUR = Duration.ofHours(1);
+    private static final Duration DAY = Duration.ofDays(1);
     private static final RequestOptions PATIENT = RequestOptions.defaults().timeout(Duration.ofMinutes(1));
 
     @RegisterExtension
@@ -56,6 +80,7 @@ class CollectionViewsTest {
     private MapView<String, String> map;
     private SetView<String> set;
     private SortedSetView<String> sorted;
+    private ListView<String> list;
     private QueueView<String> queue;
 
     @SuppressWarnings("NullAway.Init")
@@ -70,6 +95,7 @@ class CollectionViewsTest {
         map = cache.mapView("map", TEXT, TEXT).withOptions(PATIENT);
         set = cache.setView("set", TEXT).withOptions(PATIENT);
         sorted = cache.sortedSetView("sorted", TEXT).withOptions(PATIENT);
+        list = cache.listView("list", TEXT).withOptions(PATIENT);
         queue = cache.queueView("queue", TEXT, HOUR).withOptions(PATIENT);
     }
 
@@ -124,9 +150,13 @@ class CollectionViewsTest {
         assertThat(sorted.rank("b")).hasValue(1);
         assertThat(sorted.reverseRank("b")).hasValue(2);
         assertThat(sorted.reverseRank("x")).isEmpty();
-        assertThat(sorted.range(2, 5)).map(ScoredMember::member).containsExactly("c", "d");
-        assertThat(sorted.reverseRange(1, 2)).map(ScoredMember::member).containsExactly("c", "b");
-        assertThat(sorted.range(Long.MAX_VALUE, 1)).isEmpty();
+        assertThat(sorted.range(IndexRange.closed(2, 6)))
+                .map(ScoredMember::member)
+                .containsExactly("c", "d");
+        assertThat(sorted.reverseRange(IndexRange.closedOpen(1, 3)))
+                .map(ScoredMember::member)
+                .containsExactly("c", "b");
+        assertThat(sorted.range(IndexRange.from(Long.MAX_VALUE))).isEmpty();
         assertThat(sorted.rangeByScore(2, 3)).map(ScoredMember::score).containsExactly(2.0, 3.0);
         assertThat(sorted.count(2, 3)).isEqualTo(2);
         assertThat(sorted.count(9, 0)).isZero();
@@ -137,14 +167,334 @@ class CollectionViewsTest {
     }
 
     @Test
+    void removesSortedSetMembersByScoreAndRank() throws Exception {
+        List<String> names = names(3_000);
+        sorted.addAll(IntStream.range(0, 3_000).boxed().collect(Collectors.toMap(names::get, Integer::doubleValue)));
+
+        assertThat(sorted.removeRangeByScore(Math.nextUp(9.0), 2_000)).isEqualTo(1_991);
+        assertThat(sorted.removeRangeByScore(5, 4)).isZero();
+        assertThat(sorted.removeRange(IndexRange.last(997))).isEqualTo(997);
+        assertThat(sorted.removeRange(IndexRange.closed(1, 8))).isEqualTo(8);
+
+        assertThat(sorted).map(ScoredMember::score).containsExactly(0.0, 9.0, 2_001.0, 2_002.0);
+        assertThat(sorted.range(IndexRange.last(2))).map(ScoredMember::score).containsExactly(2_001.0, 2_002.0);
+        assertThat(sorted.reverseRange(IndexRange.last(2)))
+                .map(ScoredMember::score)
+                .containsExactly(9.0, 0.0);
+        assertThat(text("ZCARD sorted")).isEqualTo("4");
+        assertThatThrownBy(() -> IndexRange.closed(0, -1)).hasMessageContaining("IndexRange.from");
+        assertThatThrownBy(() -> IndexRange.closed(-2, -1)).hasMessageContaining("IndexRange.last");
+    }
+
+    @Test
+    void listIsARedisList() throws Exception {
+        redis.run("RPUSH list b c");
+        assertThat(list.addFirst("a")).isEqualTo(3);
+        assertThat(list.addAll(List.of("b", "d", "b"))).isEqualTo(6);
+        assertThat(list.add(6, "e")).isEqualTo(7);
+        assertThat(list.set(2, "C")).isEqualTo("c");
+        assertThat(text("LRANGE list 0 -1")).isEqualTo("[a, b, C, b, d, b, e]");
+
+        assertThat(list.range(IndexRange.closed(1, 3))).containsExactly("b", "C", "b");
+        assertThat(list.range(IndexRange.last(2))).containsExactly("b", "e");
+        assertThat(List.of(list.get(-1), list.get(7))).containsOnly(Optional.empty());
+        assertThat(list.indexOf("b")).hasValue(1);
+        assertThat(list.lastIndexOf("b")).hasValue(5);
+        assertThat(list.indexOf("x")).isEmpty();
+        assertThatThrownBy(() -> list.set(7, "x")).isInstanceOf(IndexOutOfBoundsException.class);
+        assertThatThrownBy(() -> list.add(8, "x")).hasMessageContaining("index 8 is outside the list at key 'list'");
+
+        assertThat(list.removeLastOccurrence("b")).isTrue();
+        assertThat(list.removeAt(0)).isEqualTo("a");
+        assertThat(list).containsExactly("b", "C", "b", "d", "e");
+        assertThat(list.removeAllOccurrences("b")).isEqualTo(2);
+        assertThat(list.pollLast()).contains("e");
+        assertThat(list.pollFirst(5)).containsExactly("C", "d");
+        assertThat(list.pollFirst(Duration.ofMillis(1))).isEmpty();
+        assertThat(redis.run("TYPE list")).contains("none");
+    }
+
+    @Test
+    void readsAndChangesListThatExceedsOneRequest() throws Exception {
+        List<String> expected = new ArrayList<>(names(12_000));
+        list.asList().addAll(expected);
+        assertThat(list.range(IndexRange.from(0))).isEqualTo(expected);
+        assertThat(list.range(IndexRange.last(11_000))).isEqualTo(expected.subList(1_000, 12_000));
+        assertThat(list.indexOf(expected.get(11_111))).hasValue(11_111);
+
+        assertThat(list.trim(IndexRange.last(1_000))).isEqualTo(11_000);
+        expected.subList(0, 11_000).clear();
+        for (List<String> each : List.of(expected, list.asList())) {
+            each.subList(10, 400).clear();
+            // The changes are at the ends of the iterator's batches.
+            ListIterator<String> cursor = each.listIterator();
+            IntStream.range(0, 256).forEach(i -> cursor.next());
+            assertThat(cursor.hasNext()).isTrue();
+            cursor.remove();
+            cursor.add("added");
+            IntStream.range(0, 3).forEach(i -> cursor.previous());
+            cursor.set("replaced");
+        }
+        assertThat(text("LRANGE list 0 -1")).isEqualTo(expected.toString());
+        assertThat(ImmutableList.copyOf(list.asDeque().descendingIterator())).isEqualTo(expected.reversed());
+
+        List<String> drained = new ArrayList<>();
+        assertThat(list.asDeque().drainTo(drained)).isEqualTo(expected.size());
+        assertThat(drained).isEqualTo(expected);
+    }
+
+    @Test
+    void listIteratorNeverRemovesAnotherElementThanItReturned() throws Exception {
+        list.addAll(List.of("a", "b"));
+        Iterator<String> elements = list.asDeque().iterator();
+        elements.next();
+        redis.run("LPOP list");
+
+        assertThatThrownBy(elements::remove).isInstanceOf(ConcurrentModificationException.class);
+        assertThat(list).containsExactly("b");
+    }
+
+    @Test
+    void waitingConsumersTakeEachListElementOnceUntilInterrupted() throws Exception {
+        BlockingQueue<String> processed = new LinkedBlockingQueue<>();
+        Callable<Void> consumer = () -> {
+            while (true) {
+                processed.add(list.asDeque().take());
+            }
+        };
+        List<String> seen = new ArrayList<>();
+        List<Future<Void>> consumers;
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            consumers = Stream.generate(() -> threads.submit(consumer)).limit(4).toList();
+            try {
+                for (List<String> batch : Lists.partition(names(30), 3)) {
+                    redis.run("RPUSH list " + String.join(" ", batch));
+                    for (int i = 0; i < batch.size(); i++) {
+                        seen.add(processed.take());
+                    }
+                }
+            } finally {
+                threads.shutdownNow();
+            }
+        }
+        consumers.forEach(stopped -> assertThatThrownBy(stopped::get).hasCauseInstanceOf(InterruptedException.class));
+        assertThat(seen).containsExactlyInAnyOrderElementsOf(names(30));
+    }
+
+    @Test
+    void choosesRandomMembers() {
+        List<String> names = names(1_000);
+        set.addAll(names);
+        assertThat(set.random(20)).hasSize(20).isSubsetOf(names).isNotEqualTo(set.random(20));
+
+        Set<String> polled = set.pollRandom(600);
+        assertThat(polled).hasSize(600);
+        assertThat(set.pollRandom(600)).hasSize(400).doesNotContainAnyElementsOf(polled);
+        assertThat(set.random(1)).isEmpty();
+    }
+
+    @Test
+    void scanDoesNotRepeatMembersWhenSetBecomesPaged() {
+        List<String> small = IntStream.range(0, 600).mapToObj(Integer::toString).toList();
+        set.addAll(small);
+        Iterator<String> members = set.iterator();
+        List<String> seen = Lists.newArrayList(members.next());
+        set.addAll(names(1_000));
+        members.forEachRemaining(seen::add);
+
+        assertThat(seen).doesNotHaveDuplicates().containsAll(small);
+    }
+
+    @Test
+    void everyViewExpiresAndClearsItsKey() throws Exception {
+        map.put("a", "1");
+        set.addAll(names(1_000));
+        sorted.add("a", 1);
+        list.addLast("a");
+        queue.send("a");
+        assertRejected(() -> cache.setView("map", TEXT).clear(), "holds a hash, not a set");
+
+        for (var view : Map.of("map", map, "set", set, "sorted", sorted, "list", list, "queue", queue)
+                .entrySet()) {
+            String key = view.getKey();
+            assertThat(view.getValue().expire(HOUR)).isTrue();
+            assertAbout(HOUR, view.getValue().ttl(), "PTTL " + key);
+            assertThat(view.getValue().persist()).isTrue();
+            assertThat(view.getValue().ttl())
+                    .matches(ttl -> ttl.exists() && ttl.remaining().isEmpty());
+            assertThat(text("PTTL " + key)).isEqualTo("-1");
+
+            view.getValue().clear();
+            assertThat(text("EXISTS " + key)).isEqualTo("0");
+            assertThat(List.of(view.getValue().ttl().exists(), view.getValue().expire(HOUR)))
+                    .containsOnly(false);
+        }
+    }
+
+    @ParameterizedTest(name = "{0} fields")
+    @ValueSource(ints = {1, 1_000})
+    void keyAndFieldsHaveIndependentTtls(int size) throws Exception {
+        List<String> fields = names(size);
+        String field = fields.getFirst();
+        assertThat(map.putAll(Maps.toMap(fields, name -> "1"), HOUR)).isEqualTo(size);
+        assertAbout(HOUR, map.ttl(field), "HPTTL map FIELDS 1 " + field);
+        assertThat(List.of(map.ttl().remaining(), cache.ttl("map").remaining())).containsOnly(Optional.empty());
+
+        assertThat(cache.expire("map", DAY)).isTrue();
+        assertAbout(DAY, cache.ttl("map"), "PTTL map");
+        assertThat(map.persist(field)).isTrue();
+        assertThat(text("HPTTL map FIELDS 1 " + field)).isEqualTo("[-1]");
+        assertAbout(DAY, map.ttl(), "PTTL map");
+
+        // The key ends with its last field, whatever its own TTL.
+        map.putAll(Maps.toMap(fields, name -> "2"), HOUR);
+        assertThat(cache.persist("map")).isTrue();
+        assertThat(text("PTTL map")).isEqualTo("-1");
+        map.putAll(Maps.toMap(fields, name -> "3"), Duration.ofMillis(50));
+        cache.persist("map");
+        Await.until("the key has expired", () -> !cache.ttl("map").exists());
+    }
+
+    @Test
+    void changesOfAFieldKeepOrRemoveItsTtl() throws Exception {
+        assertThat(map.putIfAbsent("a", "1", HOUR)).isTrue();
+        assertThat(map.putIfAbsent("a", "2", DAY)).isFalse();
+        assertThat(map.merge("a", "+", String::concat)).contains("1+");
+        assertAbout(HOUR, map.ttl("a"), "HPTTL map FIELDS 1 a");
+        assertThat(map.expire("a", DAY)).isTrue();
+        assertAbout(DAY, map.ttl("a"), "HPTTL map FIELDS 1 a");
+        assertThat(map.getAndPut("a", "3")).contains("1+");
+        assertThat(map.ttl("a")).matches(ttl -> ttl.exists() && ttl.remaining().isEmpty());
+
+        assertThat(List.of(map.expire("b", HOUR), map.persist("b"), map.ttl("b").exists()))
+                .containsOnly(false);
+        assertThat(map.replace("b", "1")).isEmpty();
+        assertThat(map.put("b", "1", Duration.ofMillis(1))).isTrue();
+        Await.until("the field has expired", () -> map.size() == 1);
+        assertThat(map.compareAndRemove("a", "2")).isFalse();
+        assertThat(map.compute("a", (field, value) -> null)).isEmpty();
+        assertThat(map.isEmpty()).isTrue();
+    }
+
+    /** Checks a TTL that was set during this test, as Java and a Redis command report it. */
+    private void assertAbout(Duration expected, TtlResult actual, String command) throws IOException {
+        Duration redisTtl = Duration.ofMillis(Long.parseLong(text(command).replaceAll("[\\[\\]]", "")));
+        assertThat(List.of(actual.remaining().orElseThrow(), redisTtl))
+                .allSatisfy(ttl -> assertThat(ttl).isCloseTo(expected, Duration.ofMinutes(5)));
+    }
+
+    @Test
+    void threadsOfOneClientComputeWithoutConflicts() throws Exception {
+        AtomicInteger runs = new AtomicInteger();
+        inParallel(
+                48,
+                thread -> client.cache(cache.name(), TEXT, TEXT)
+                        .mapView("map", TEXT, Codec.decimal())
+                        .withOptions(PATIENT)
+                        .compute("field-" + thread % 2, (field, count) -> {
+                            runs.incrementAndGet();
+                            return count == null ? 1 : count + 1;
+                        }));
+
+        assertThat(map.asMap()).isEqualTo(Map.of("field-0", "24", "field-1", "24"));
+        assertThat(runs).hasValue(48);
+    }
+
+    private static void inParallel(int threadCount, IntConsumer task) throws Exception {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<?> done : IntStream.range(0, threadCount)
+                    .mapToObj(i -> threads.submit(() -> task.accept(i)))
+                    .toList()) {
+                done.get();
+            }
+        }
+    }
+
+    @Test
+    void computeRunsAgainAfterAConflictAndRethrowsExceptions() {
+        List<String> inputs = new ArrayList<>();
+        Optional<String> result = map.compute("a", (field, value) -> {
+            inputs.add(String.valueOf(value));
+            if (inputs.size() < 3) {
+                map.increment(field, 1);
+            }
+            return value + "!";
+        });
+
+        assertThat(inputs).containsExactly("null", "1", "2");
+        assertThat(result).contains("2!");
+        RuntimeException failure = new IllegalStateException();
+        assertThatThrownBy(() -> map.compute("a", (field, value) -> {
+                    throw failure;
+                }))
+                .isSameAs(failure);
+        assertThat(map.get("a")).contains("2!");
+    }
+
+    @Test
+    void errorsNameTheDataWithoutQuotingIt() {
+        String secret = "secret".repeat(1_000);
+        map.put("count", secret);
+        list.addLast(secret);
+        cache.put("text", secret);
+        Cache<String, Long> numbers = client.cache(cache.name(), TEXT, Codec.decimal());
+        String inCache = "' of cache '" + cache.name() + "'";
+        String undecodable = inCache + ": not a decimal 64-bit integer";
+
+        assertThatThrownBy(() -> cache.mapView("map", TEXT, Codec.decimal()).get("count"))
+                .hasMessageEndingWith("a value of 6000 bytes in field 'count' at key 'map" + undecodable)
+                .satisfies(error ->
+                        assertThat(Throwables.getStackTraceAsString(error)).doesNotContain("secret"));
+        assertRejected(() -> numbers.get("text"), "a string of 6000 bytes at key 'text" + undecodable);
+        assertThat(numbers.getAll(List.of("text")).failed().get("text")).hasMessageEndingWith("'text" + undecodable);
+        assertRejected(() -> cache.get("list"), "'list" + inCache + ": the key holds a list, not a string");
+        assertThatThrownBy(() -> cache.increment("map", 1))
+                .hasMessageContainingAll("a hash, not a string", "'map" + inCache);
+        assertRejected(() -> numbers.near(1 << 20, HOUR).get("text"), "'text" + undecodable);
+        assertRejected(
+                () -> numbers.loading(key -> Optional.of(1L), LoadingOptions.defaults())
+                        .get("map"),
+                "'map" + inCache);
+        assertThatThrownBy(() -> cache.listView("list", Codec.decimal()).pollFirst())
+                .hasMessageEndingWith("the change itself was applied")
+                .matches(error -> ((MurmurException) error).effect() == MurmurException.Effect.UNKNOWN);
+    }
+
+    @Test
+    void changeFeedReportsCollectionsWithTheirTypes() {
+        map.put("a", "1");
+        set.addAll(names(1_000));
+        sorted.add("a", 1);
+        list.addLast("a");
+        queue.send("a");
+        Map<String, CollectionType> types = new HashMap<>();
+        try (ChangeFeed<String, String> feed = cache.changesAfter(ChangeFeed.START)) {
+            Iterator<ChangeEvent<String, String>> events = feed.iterator();
+            assertThat(events.next()).isInstanceOf(ChangeEvent.SnapshotStart.class);
+            while (types.size() < 5) {
+                var change = (ChangeEvent.CollectionChange<String, String>) events.next();
+                types.put(change.key(), change.type());
+            }
+        }
+        assertThat(Stream.of("map", "set", "sorted", "list", "queue").map(types::get))
+                .containsExactly(CollectionType.values());
+    }
+
+    /** Returns sorted names. A thousand of them are stored in pages. */
+    private static List<String> names(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "element-" + (100_000 + i))
+                .toList();
+    }
+
+    @Test
     void iteratesOverLargeCollectionsWhileElementsAreRemoved() throws Exception {
-        List<String> names =
-                IntStream.range(10_000, 13_000).mapToObj(i -> "element-" + i).toList();
+        List<String> names = names(3_000);
         map.putAll(names.stream().collect(Collectors.toMap(name -> name, name -> name)));
         set.addAll(names);
         sorted.addAll(names.stream().collect(Collectors.toMap(name -> name, name -> 1.0)));
         assertThat(List.of(map.size(), set.size(), sorted.size())).containsOnly(3_000L);
-        assertThat(text("HGET map element-12345")).isEqualTo("element-12345");
+        assertThat(text("HGET map element-102345")).isEqualTo("element-102345");
 
         assertThat(drain(map, Map.Entry::getValue, map::removeAll).sorted().toList())
                 .isEqualTo(names);
@@ -341,6 +691,9 @@ class CollectionViewsTest {
         redis.send("BZPOPMIN", "sorted", "0");
         sorted.add("member", 1);
         assertThat(redis.receive()).contains("member");
+        redis.send("BLPOP", "list", "0");
+        list.addLast("element");
+        assertThat(redis.receive()).contains("element");
         redis.send("XREAD", "BLOCK", "0", "STREAMS", "queue", "0");
         String id = queue.send("job");
         assertThat(redis.receive()).contains(id);
@@ -362,6 +715,26 @@ class CollectionViewsTest {
         assertNotified(() -> queue.send("a"), "xadd");
         assertNotified(sorted::pollLast, "zpopmax");
         assertNotified(() -> {}, "del");
+
+        assertNotified(() -> map.put("a", "1", HOUR), "hexpire");
+        assertNotified(() -> map.persist("a"), "hpersist");
+        assertNotified(() -> map.getAndPut("b", "1"), "hset");
+        assertNotified(() -> map.getAndRemove("b"), "hdel");
+        assertNotified(() -> map.expire(HOUR), "expire");
+        assertNotified(map::persist, "persist");
+        assertNotified(map::clear, "del");
+        assertNotified(() -> set.pollRandom(1), "spop");
+        sorted.addAll(Map.of("a", 1.0, "b", 2.0));
+        assertNotified(() -> sorted.removeRangeByScore(1, 1), "zremrangebyscore");
+        assertNotified(() -> sorted.removeRange(IndexRange.first(1)), "zremrangebyrank");
+        assertNotified(() -> list.addAll(names(5)), "rpush");
+        assertNotified(() -> list.addFirst("a"), "lpush");
+        assertNotified(() -> list.add(1, "b"), "linsert");
+        assertNotified(() -> list.set(1, "c"), "lset");
+        assertNotified(() -> list.removeAt(1), "lrem");
+        assertNotified(() -> list.trim(IndexRange.first(3)), "ltrim");
+        assertNotified(list::pollFirst, "lpop");
+        assertNotified(list::pollLast, "rpop");
     }
 
     /** Skips duplicates of earlier notifications, which retries can cause. */
@@ -371,6 +744,6 @@ class CollectionViewsTest {
         do {
             message = redis.receive();
             assertThat(message).contains("pmessage");
-        } while (!message.contains(event));
+        } while (!message.contains("\"" + event + "\""));
     }
 }

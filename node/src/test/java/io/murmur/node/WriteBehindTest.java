@@ -128,6 +128,19 @@ class WriteBehindTest {
     }
 
     @Test
+    void collectionIsNeitherWrittenNorSetAside() {
+        cache.mapView("hash", Codec.string(), Codec.string()).put("field", "value");
+        try (WriteBehind<String, Long> rows = cache.writeBehind(table, OPTIONS)) {
+            // The worker has finished the batch with the hash before it reads the second row.
+            for (int count = 1; count <= 2; count++) {
+                numbered(count).forEach(rows::put);
+                awaitRows(numbered(count));
+            }
+            assertThat(rows.failedWrites()).isEmpty();
+        }
+    }
+
+    @Test
     void onlyExplicitDeleteRemovesRowAndPreventsReload() {
         table.rows.putAll(Map.of("deleted", 1L, "forgotten", 1L, "not loaded", 1L));
         table.isDown = true;

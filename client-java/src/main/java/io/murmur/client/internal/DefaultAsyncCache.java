@@ -16,6 +16,7 @@ import io.murmur.client.internal.cache.AtomicOperations;
 import io.murmur.client.internal.cache.BatchOperations;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.ClientScope;
 import io.murmur.client.internal.cache.ComputeOperations;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.cache.KeyOperations;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link AsyncCache}: validates the arguments of each operation, and delegates it. */
 final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
+    private final ClientScope scope;
     private final CacheRequests requests;
     private final Codec<K> keyCodec;
     private final Codec<V> valueCodec;
@@ -48,7 +50,8 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     private final BatchOperations<K, V> batches;
     private final ComputeOperations<K, V> computations;
 
-    DefaultAsyncCache(CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec) {
+    DefaultAsyncCache(ClientScope scope, CacheRequests requests, Codec<K> keyCodec, Codec<V> valueCodec) {
+        this.scope = scope;
         this.requests = requests;
         this.keyCodec = keyCodec;
         this.valueCodec = valueCodec;
@@ -56,7 +59,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         this.plain = new KeyOperations<>(requests, codec);
         this.atomics = new AtomicOperations<>(requests, codec);
         this.batches = new BatchOperations<>(requests, codec);
-        this.computations = new ComputeOperations<>(requests, codec, atomics);
+        this.computations = new ComputeOperations<>(requests, codec, atomics, scope.computeQueue());
     }
 
     @Override
@@ -260,6 +263,10 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         return new DefaultAsyncLoadingCache<>(this, loader, DefaultLoadingOptions.of(options));
     }
 
+    ClientScope scope() {
+        return scope;
+    }
+
     @Override
     public CacheRequests requests() {
         return requests;
@@ -282,12 +289,12 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
 
     @Override
     public <W> InternalCache<Key, W> stored(Codec<W> values) {
-        return new DefaultAsyncCache<>(requests, Codec.of(Key::bytes, bytes -> new Key(name(), bytes)), values);
+        return new DefaultAsyncCache<>(scope, requests, Codec.of(Key::bytes, bytes -> new Key(name(), bytes)), values);
     }
 
     @Override
     public <Q> InternalCache<Q, TypedValue> entries(Codec<Q> keys) {
-        return new DefaultAsyncCache<>(requests, keys, RawCodec.ENTRIES);
+        return new DefaultAsyncCache<>(scope, requests, keys, RawCodec.ENTRIES);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.murmur.client.CacheWriter;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
+import io.murmur.client.ListView;
 import io.murmur.client.LoadingCache;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.MapView;
@@ -34,6 +35,7 @@ import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import io.murmur.client.internal.view.CheckedCodec;
+import io.murmur.client.internal.view.DefaultListView;
 import io.murmur.client.internal.view.DefaultMapView;
 import io.murmur.client.internal.view.DefaultQueueView;
 import io.murmur.client.internal.view.DefaultSetView;
@@ -222,6 +224,12 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     }
 
     @Override
+    public <E> ListView<E> listView(K key, Codec<E> elementCodec) {
+        ViewRequests requests = viewRequests(key);
+        return new DefaultListView<>(requests, CheckedCodec.ofValues(requests.key(), "element", elementCodec));
+    }
+
+    @Override
     public <E> QueueView<E> queueView(K key, Codec<E> bodyCodec, QueueOptions options) {
         ViewRequests requests = viewRequests(key);
         return new DefaultQueueView<>(requests, CheckedCodec.ofValues(requests.key(), "body", bodyCodec), options);
@@ -229,7 +237,10 @@ final class DefaultCache<K, V> implements Cache<K, V> {
 
     private ViewRequests viewRequests(K key) {
         return new ViewRequests(
-                async.requests(), async.codec().key(Objects.requireNonNull(key, "key")), RequestOptions.defaults());
+                async.scope(),
+                async.requests(),
+                async.codec().key(Objects.requireNonNull(key, "key")),
+                RequestOptions.defaults());
     }
 
     @Override

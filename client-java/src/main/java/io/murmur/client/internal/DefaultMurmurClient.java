@@ -17,6 +17,8 @@ import io.murmur.client.TransactionContext;
 import io.murmur.client.internal.cache.AdminOperations;
 import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.ClientScope;
+import io.murmur.client.internal.cache.ComputeQueue;
 import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.lock.ClientPermits;
@@ -42,6 +44,7 @@ public final class DefaultMurmurClient implements MurmurClient {
 
     private final ClientLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
+    private final ClientScope scope = new ClientScope(this, new ComputeQueue());
     private final Router router;
     private final AdminOperations admin;
     private final ClientPermits clientPermits;
@@ -71,7 +74,7 @@ public final class DefaultMurmurClient implements MurmurClient {
         Objects.requireNonNull(keyCodec, "keyCodec");
         Objects.requireNonNull(valueCodec, "valueCodec");
         CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout, serialLevel);
-        return new DefaultAsyncCache<>(requests, keyCodec.canonical(), valueCodec).synchronous();
+        return new DefaultAsyncCache<>(scope, requests, keyCodec.canonical(), valueCodec).synchronous();
     }
 
     @Override

@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An operation on the hash, set, sorted set or stream of one key. An absent key is an empty collection.
+ * An operation on the hash, set, sorted set, list or stream of one key. An absent key is an empty collection.
+ *
+ * <p>A <em>range</em> is three parameters: a count, an offset, and 1 if the offset is counted from the end.
  *
  * @param parameters the numbers that the type lists. Durations are in milliseconds, and scores are given by their bits
  */
@@ -22,12 +24,30 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     /** The longest wait of {@link Opcode#QUEUE_AWAIT}. */
     public static final int MAX_WAIT_MILLIS = 1000;
 
+    /** The result of an operation that asks for the TTL of an absent key or field. */
+    public static final long TTL_ABSENT = -2;
+
+    /** The result of an operation that names an index outside its list. */
+    public static final long NO_INDEX = -1;
+
     /** The view that an operation belongs to. */
     public enum Structure {
         MAP,
         SET,
         SORTED_SET,
-        QUEUE
+        QUEUE,
+        LIST,
+        /** Any view. The first parameter is the position of the {@link io.murmur.model.DataType} that the key must hold. */
+        ANY
+    }
+
+    /** The condition of {@link Opcode#MAP_EXCHANGE}. The position of a constant is its wire code. */
+    public enum FieldCondition {
+        ALWAYS,
+        ABSENT,
+        PRESENT,
+        /** The field has the value of the second element. */
+        EQUAL
     }
 
     /** States whether an operation reveals stored data, changes it, or both. */
@@ -122,7 +142,66 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
          * Moves the messages whose deliveries are current to another queue of the cache, and returns their number. The
          * name of the first element is that queue's key, and the other elements are the deliveries.
          */
-        QUEUE_DEAD_LETTER(Structure.QUEUE, Access.READ_WRITE, 0);
+        QUEUE_DEAD_LETTER(Structure.QUEUE, Access.READ_WRITE, 0),
+        /** Returns the key's TTL, {@link ClientRequest#TTL_NONE} or {@link #TTL_ABSENT}. Parameter: type. */
+        COLLECTION_TTL(Structure.ANY, Access.READ, 1),
+        /** Returns 1 if the key exists. Parameters: type, and its new TTL or {@link ClientRequest#TTL_NONE}. */
+        COLLECTION_EXPIRE(Structure.ANY, Access.WRITE, 2),
+        /** Deletes the key. Parameter: type. */
+        COLLECTION_CLEAR(Structure.ANY, Access.WRITE, 1),
+        /** Like {@link #COLLECTION_TTL}, for a field. */
+        MAP_TTL(Structure.MAP, Access.READ, 0),
+        /** Like {@link #COLLECTION_EXPIRE}, for a field. Parameter: TTL. */
+        MAP_EXPIRE(Structure.MAP, Access.WRITE, 1),
+        /** Like {@link #MAP_PUT}. Parameter: the TTL of the fields. */
+        MAP_PUT_EXPIRING(Structure.MAP, Access.WRITE, 1),
+        /**
+         * Stores a field, or removes it if the element has no value. Returns 1 if the condition was met, and the
+         * previous value unless it was the expected one. Parameters: {@link FieldCondition}, and a TTL, which may also
+         * be {@link ClientRequest#TTL_NONE} or {@link AtomicOperation#TTL_KEEP}.
+         */
+        MAP_EXCHANGE(Structure.MAP, Access.READ_WRITE, 2),
+        /** Returns distinct random members. Parameters: count, seed. */
+        SET_RANDOM(Structure.SET, Access.READ, 2),
+        /** Removes and returns random members. Parameters: count, seed. */
+        SET_POP(Structure.SET, Access.READ_WRITE, 2),
+        /** Removes members, and returns their number. Parameters: a range. */
+        SORTED_SET_REMOVE_RANGE(Structure.SORTED_SET, Access.WRITE, 3),
+        /** Removes members, and returns their number. Parameters: minimum and maximum score. */
+        SORTED_SET_REMOVE_BY_SCORE(Structure.SORTED_SET, Access.WRITE, 2),
+        /** Returns the number of elements. */
+        LIST_SIZE(Structure.LIST, Access.READ, 0),
+        /** Returns elements in their order. Parameters: count, first index. */
+        LIST_RANGE(Structure.LIST, Access.READ, 2),
+        /** Returns elements in reverse order. Parameters: count, first index from the end. */
+        LIST_REVERSE_RANGE(Structure.LIST, Access.READ, 2),
+        /** Returns the index of an element, or {@link #NO_INDEX}. Parameter: 1 to search from the end. */
+        LIST_INDEX_OF(Structure.LIST, Access.READ, 1),
+        /** Returns 1 once an element may be available. Parameter: wait. */
+        LIST_AWAIT(Structure.LIST, Access.READ, 1),
+        /** Prepends the elements in their order, and returns the size. */
+        LIST_ADD_FIRST(Structure.LIST, Access.WRITE, 0),
+        /** Appends the elements, and returns the size. */
+        LIST_ADD_LAST(Structure.LIST, Access.WRITE, 0),
+        /** Inserts the elements, and returns the size or {@link #NO_INDEX}. Parameter: index. */
+        LIST_INSERT(Structure.LIST, Access.WRITE, 1),
+        /**
+         * Stores the first element, and returns 1 and the previous one. Returns 0 if there is a second element that
+         * differs from the stored one, or {@link #NO_INDEX}. Parameter: index.
+         */
+        LIST_SET(Structure.LIST, Access.READ_WRITE, 1),
+        /** Like {@link #LIST_SET}, but removes the element. The optional first element is the expected one. */
+        LIST_REMOVE_AT(Structure.LIST, Access.READ_WRITE, 1),
+        /** Removes occurrences of an element, and returns their number. Parameters: limit, 1 to start at the end. */
+        LIST_REMOVE(Structure.LIST, Access.WRITE, 2),
+        /** Removes elements, and returns their number. Parameters: a range. */
+        LIST_REMOVE_RANGE(Structure.LIST, Access.WRITE, 3),
+        /** Removes all other elements, and returns their number. Parameters: a range. */
+        LIST_TRIM(Structure.LIST, Access.WRITE, 3),
+        /** Removes and returns the first elements. Parameter: count. */
+        LIST_POP_FIRST(Structure.LIST, Access.READ_WRITE, 1),
+        /** Removes and returns the last elements, in reverse order. Parameter: count. */
+        LIST_POP_LAST(Structure.LIST, Access.READ_WRITE, 1);
 
         private final Structure structure;
         private final Access access;
@@ -144,6 +223,16 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
 
         public boolean isWrite() {
             return access != Access.READ;
+        }
+
+        /** Returns whether this is a long poll, which is answered when there may be something to take. */
+        public boolean isAwait() {
+            return this == QUEUE_AWAIT || this == LIST_AWAIT;
+        }
+
+        /** Returns whether this takes the elements that a {@linkplain #isAwait long poll} has announced. */
+        public boolean isTake() {
+            return this == QUEUE_RECEIVE || this == LIST_POP_FIRST || this == LIST_POP_LAST;
         }
 
         public int parameterCount() {

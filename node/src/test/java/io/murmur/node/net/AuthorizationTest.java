@@ -214,6 +214,16 @@ class AuthorizationTest {
         assertThat(cachesThatAllow(ViewOperation.Opcode.QUEUE_SEND)).containsExactly("writable");
         assertThat(cachesThatAllow(ViewOperation.Opcode.QUEUE_RECEIVE)).isEmpty();
         assertThat(cachesThatAllow(ViewOperation.Opcode.MAP_COMPARE_AND_SET)).isEmpty();
+        assertThat(cachesThatAllow(ViewOperation.Opcode.COLLECTION_CLEAR)).containsExactly("writable");
+        assertThat(Stream.of(
+                                ViewOperation.Opcode.MAP_EXCHANGE,
+                                ViewOperation.Opcode.SET_POP,
+                                ViewOperation.Opcode.LIST_SET,
+                                ViewOperation.Opcode.LIST_REMOVE_AT,
+                                ViewOperation.Opcode.LIST_POP_FIRST,
+                                ViewOperation.Opcode.LIST_POP_LAST)
+                        .flatMap(AuthorizationTest::cachesThatAllow))
+                .isEmpty();
     }
 
     private static Stream<String> cachesThatAllow(ViewOperation.Opcode type) {

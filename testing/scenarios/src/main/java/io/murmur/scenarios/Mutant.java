@@ -2862,6 +2862,33 @@ enum Mutant {
         }
     },
 
+    /** A conditional change of a field checks only that the field exists. */
+    IGNORE_EXPECTED_FIELD_VALUE("ViewRulesTest#onlyOneOfTwoConditionalChangesOfAFieldIsApplied") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            if (request instanceof ClientRequest.View it
+                    && it.operation().type() == ViewOperation.Opcode.MAP_EXCHANGE) {
+                ViewOperation unconditional = ViewOperation.of(
+                        it.operation().type(),
+                        it.operation().elements(),
+                        ViewOperation.FieldCondition.PRESENT.ordinal(),
+                        it.operation().parameters().getLast());
+                return rewritten(it, unconditional, it.origin());
+            }
+            return request;
+        }
+    },
+
+    /** A long poll for a list removes an element for its client, which may have died. */
+    POP_FOR_WAITING_CLIENT("ViewRulesTest#waitingClientThatNeverReturnsTakesNoListElement") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.View it && it.operation().type() == ViewOperation.Opcode.LIST_AWAIT
+                    ? rewritten(it, ViewOperation.of(ViewOperation.Opcode.LIST_POP_FIRST, List.of(), 1), it.origin())
+                    : request;
+        }
+    },
+
     /** A retry that stops for missing pages is recorded as applied, so that it can never complete. */
     RECORD_POSTPONED_ATTEMPT("ViewRulesTest#retryThatStopsForMissingPagesIsAppliedOnce") {
         @Override

@@ -40,9 +40,7 @@ class ViewRulesTest {
     /** Returns the results of a retry, its delayed first attempt, a retry after a crash, and a new increment. */
     private static List<Long> incrementThroughColdNode(Mutant mutant) {
         SingleKeyClient client = new SingleKeyClient(mutant);
-        List<ViewElement> fields = IntStream.range(0, 200)
-                .mapToObj(i -> new ViewElement(ByteBuffer.allocate(40).putInt(i).array(), new byte[] {'7'}, 0))
-                .toList();
+        List<ViewElement> fields = elements(200);
         run(client, ViewOperation.of(Opcode.MAP_PUT, fields));
         client.advance(Duration.ofSeconds(5));
         TypedValue root = new TypedValue(TypedValue.Kind.PAGED_HASH, Objects.requireNonNull(client.read()));
@@ -110,6 +108,10 @@ class ViewRulesTest {
         assertThat(run(client, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 30, 1))
                         .elements())
                 .hasSize(30);
+        client.apply(new AtomicOperation.GetAndRemove(), null);
+        assertThat(run(client, ViewOperation.of(Opcode.MAP_PUT_EXPIRING, elements(600), 60_000))
+                        .number())
+                .isEqualTo(600);
     }
 
     @Test
@@ -161,6 +163,78 @@ class ViewRulesTest {
         long startNanos = client.nowNanos();
         assertThat(run(client, await)).isEqualTo(Elements.of(1));
         return (client.nowNanos() - startNanos) / 1_000_000;
+    }
+
+    @Test
+    void retriedPopReturnsTheSameElementsAfterCoordinatorCrashed() {
+        for (List<Opcode> addAndPop :
+                List.of(List.of(Opcode.LIST_ADD_LAST, Opcode.LIST_POP_LAST), List.of(Opcode.SET_ADD, Opcode.SET_POP))) {
+            SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
+            run(client, ViewOperation.of(addAndPop.getFirst(), elements(200)));
+            Opcode type = addAndPop.getLast();
+            ViewOperation pop = type == Opcode.SET_POP
+                    ? ViewOperation.of(type, List.of(), 150, 1)
+                    : ViewOperation.of(type, List.of(), 150);
+            IdempotencyKey origin = client.newOrigin();
+            ClientReply.Result first = client.attempt(pop, origin);
+            client.crashLastCoordinator();
+
+            assertThat(client.attempt(pop, retryOf(origin)))
+                    .usingRecursiveComparison()
+                    .isEqualTo(first);
+            assertThat(run(client, pop).elements()).hasSize(50);
+        }
+    }
+
+    @Test
+    void onlyOneOfTwoConditionalChangesOfAFieldIsApplied() {
+        assertThat(replaceTwice(Mutant.NONE)).containsExactlyInAnyOrder(0L, 1L);
+        assertThat(replaceTwice(Mutant.IGNORE_EXPECTED_FIELD_VALUE)).containsExactly(1L, 1L);
+    }
+
+    /** Returns the results of two concurrent changes, through different nodes, that expect the same value. */
+    private static List<Long> replaceTwice(Mutant mutant) {
+        SingleKeyClient client = new SingleKeyClient(mutant);
+        List<ViewElement> fields = elements(200);
+        run(client, ViewOperation.of(Opcode.MAP_PUT, fields));
+        ViewElement expected = fields.get(100);
+        ViewOperation replace = ViewOperation.of(
+                Opcode.MAP_EXCHANGE,
+                List.of(new ViewElement(expected.name(), new byte[0], 0), expected),
+                ViewOperation.FieldCondition.EQUAL.ordinal(),
+                AtomicOperation.TTL_KEEP);
+        client.advance(Duration.ofSeconds(1));
+        run(client, ViewOperation.of(Opcode.MAP_SIZE, List.of()));
+        client.begin(replace);
+        return List.of(run(client, replace).number(), ((Elements) client.nextResult()).number());
+    }
+
+    @Test
+    void waitingClientThatNeverReturnsTakesNoListElement() {
+        assertThat(sizeAfterTwoWaits(Mutant.NONE)).isEqualTo(1);
+        assertThat(sizeAfterTwoWaits(Mutant.POP_FOR_WAITING_CLIENT)).isZero();
+    }
+
+    /** Returns the size of a list of one element, after two clients have waited without requesting the element. */
+    private static long sizeAfterTwoWaits(Mutant mutant) {
+        SingleKeyClient client = new SingleKeyClient(mutant);
+        run(client, ViewOperation.of(Opcode.LIST_ADD_LAST, elements(1)));
+        ViewOperation await = ViewOperation.of(Opcode.LIST_AWAIT, List.of(), ViewOperation.MAX_WAIT_MILLIS);
+        client.begin(await);
+        client.begin(await);
+        List<ClientReply.Result> results = List.of(client.nextResult(), client.nextResult());
+        long size = run(client, ViewOperation.of(Opcode.LIST_SIZE, List.of())).number();
+        assertThat(results)
+                .as("an element that stays wakes both clients")
+                .matches(all -> size == 0 || all.equals(List.of(Elements.of(1), Elements.of(1))));
+        return size;
+    }
+
+    /** Returns elements with distinct names and the value 7. */
+    private static List<ViewElement> elements(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new ViewElement(ByteBuffer.allocate(40).putInt(i).array(), new byte[] {'7'}, 0))
+                .toList();
     }
 
     @Test

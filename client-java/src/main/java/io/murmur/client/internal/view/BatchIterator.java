@@ -1,6 +1,5 @@
 package io.murmur.client.internal.view;
 
-import io.murmur.client.InvalidRequestException;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import java.util.Collections;
@@ -11,9 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Iterates over a collection, fetching one batch at a time. Not thread-safe. */
 final class BatchIterator<T> implements Iterator<T> {
-    private static final int MAX_BATCH_SIZE = 256;
-    private static final int BATCH_SIZE_DIVISOR = 4;
-
     /** Fetches batches synchronously. */
     interface Batches {
         /** Returns about {@code count} elements after the previous batch, if any. The last batch has the number 0. */
@@ -24,9 +20,14 @@ final class BatchIterator<T> implements Iterator<T> {
     private final Function<ViewElement, T> decode;
     private @Nullable Elements batch;
     private Iterator<ViewElement> remaining = Collections.emptyIterator();
-    private int batchSize = MAX_BATCH_SIZE;
+    private final BatchSize batchSize;
 
     BatchIterator(Batches batches, Function<ViewElement, T> decode) {
+        this(batches, BatchSize.FOR_ITERATION, decode);
+    }
+
+    BatchIterator(Batches batches, int batchSize, Function<ViewElement, T> decode) {
+        this.batchSize = new BatchSize(batchSize);
         this.batches = batches;
         this.decode = decode;
     }
@@ -34,16 +35,8 @@ final class BatchIterator<T> implements Iterator<T> {
     @Override
     public boolean hasNext() {
         while (!remaining.hasNext() && (batch == null || batch.number() != 0)) {
-            try {
-                batch = batches.next(batch, batchSize);
-                remaining = batch.elements().iterator();
-            } catch (InvalidRequestException e) {
-                if (batchSize == 1) {
-                    throw e;
-                }
-                // The elements may be too large for one reply.
-                batchSize /= BATCH_SIZE_DIVISOR;
-            }
+            batch = batchSize.request(count -> batches.next(batch, count));
+            remaining = batch.elements().iterator();
         }
         return remaining.hasNext();
     }

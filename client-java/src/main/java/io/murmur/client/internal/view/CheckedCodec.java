@@ -1,6 +1,7 @@
 package io.murmur.client.internal.view;
 
 import io.murmur.client.Codec;
+import io.murmur.client.InvalidRequestException;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Key;
@@ -35,11 +36,30 @@ public final class CheckedCodec<T> {
                 key, role, Objects.requireNonNull(codec, role + "Codec").canonical());
     }
 
+    /** Returns whether an argument of a {@code java.util} query could be an element. */
+    @SuppressWarnings("unchecked")
+    boolean accepts(@Nullable Object candidate) {
+        if (candidate == null) {
+            return false;
+        }
+        try {
+            encode((T) candidate);
+            return true;
+        } catch (InvalidRequestException e) {
+            return false;
+        }
+    }
+
     byte[] encode(T element) {
+        return encodeReplacement(element, null);
+    }
+
+    /** Encodes a changed copy of a stored element, if there is one; see {@link Codec#encodeReplacement}. */
+    byte[] encodeReplacement(T element, byte @Nullable [] stored) {
         Objects.requireNonNull(element, role);
         byte[] bytes;
         try {
-            bytes = codec.encode(element);
+            bytes = stored == null ? codec.encode(element) : codec.encodeReplacement(element, stored);
         } catch (RuntimeException e) {
             throw CacheCodec.badRequest("cannot encode the " + role + ": " + e.getMessage(), e);
         }

@@ -2,8 +2,18 @@ package io.murmur.client.internal.view;
 
 import io.murmur.client.MapView;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.TtlResult;
+import io.murmur.client.internal.options.Durations;
+import io.murmur.client.internal.result.DataErrors;
+import io.murmur.client.internal.view.ViewRequests.FieldUpdate;
+import io.murmur.model.DataType;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation.FieldCondition;
 import io.murmur.protocol.ViewOperation.Opcode;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -12,10 +22,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link MapView}. */
 public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldCodec, CheckedCodec<V> valueCodec)
         implements MapView<F, V>, InternalView {
+    @Override
+    public DataType dataType() {
+        return DataType.HASH;
+    }
+
     @Override
     public long size() {
         return requests.number(Opcode.MAP_SIZE, List.of());
@@ -48,17 +67,45 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     }
 
     @Override
+    public boolean put(F field, V value, Duration ttl) {
+        return requests.number(Opcode.MAP_PUT_EXPIRING, List.of(encode(field, value)), millis(ttl)) > 0;
+    }
+
+    @Override
     public long putAll(Map<? extends F, ? extends V> entries) {
-        return requests.number(
-                Opcode.MAP_PUT,
-                Objects.requireNonNull(entries, "entries").entrySet().stream()
-                        .map(entry -> encode(entry.getKey(), entry.getValue()))
-                        .toList());
+        return requests.number(Opcode.MAP_PUT, encode(entries));
+    }
+
+    @Override
+    public long putAll(Map<? extends F, ? extends V> entries, Duration ttl) {
+        return requests.number(Opcode.MAP_PUT_EXPIRING, encode(entries), millis(ttl));
     }
 
     @Override
     public boolean putIfAbsent(F field, V value) {
         return requests.number(Opcode.MAP_PUT_IF_ABSENT, List.of(encode(field, value))) > 0;
+    }
+
+    @Override
+    public boolean putIfAbsent(F field, V value, Duration ttl) {
+        return exchange(requests, FieldCondition.ABSENT, List.of(encode(field, value)), millis(ttl))
+                        .number()
+                > 0;
+    }
+
+    /** Stores a value if the field is absent, or else returns the field's value. */
+    Optional<V> getOrPut(F field, V value) {
+        return exchange(FieldCondition.ABSENT, encode(field, value));
+    }
+
+    @Override
+    public Optional<V> getAndPut(F field, V value) {
+        return exchange(FieldCondition.ALWAYS, encode(field, value));
+    }
+
+    @Override
+    public Optional<V> replace(F field, V value) {
+        return exchange(FieldCondition.PRESENT, encode(field, value));
     }
 
     @Override
@@ -69,6 +116,68 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     @Override
     public long increment(F field, long delta) {
         return requests.number(Opcode.MAP_INCREMENT, fieldCodec.name(field), delta);
+    }
+
+    @Override
+    public Optional<V> compute(F field, BiFunction<? super F, ? super @Nullable V, ? extends @Nullable V> function) {
+        Objects.requireNonNull(function, "function");
+        byte[] name = fieldCodec.encode(field);
+        return requests.compute(name, serial -> {
+            byte[] stored = read(serial, name);
+            // The function may modify its argument, which is the array itself with Codec.bytes().
+            V next = function.apply(field, stored == null ? null : valueCodec.decode(stored.clone(), name));
+            if (stored == null && next == null) {
+                return new FieldUpdate<>(Optional.empty(), ignored -> true);
+            }
+            byte[] value = next == null ? null : valueCodec.encodeReplacement(next, stored);
+            return new FieldUpdate<>(Optional.ofNullable(next), sender -> replaceExactly(sender, name, stored, value));
+        });
+    }
+
+    private static byte @Nullable [] read(ViewRequests sender, byte[] name) {
+        return sender.elements(Opcode.MAP_GET, List.of(ViewElement.named(name)))
+                .findFirst()
+                .map(ViewElement::value)
+                .orElse(null);
+    }
+
+    /** Changes a field if it has the expected bytes, and keeps its TTL. Null stands for an absent field. */
+    private static boolean replaceExactly(
+            ViewRequests sender, byte[] name, byte @Nullable [] expected, byte @Nullable [] value) {
+        ViewElement next = new ViewElement(name, value, 0);
+        Elements result = expected == null
+                ? exchange(sender, FieldCondition.ABSENT, List.of(next), AtomicOperation.TTL_KEEP)
+                : exchange(
+                        sender,
+                        FieldCondition.EQUAL,
+                        List.of(next, new ViewElement(name, expected, 0)),
+                        AtomicOperation.TTL_KEEP);
+        return result.number() > 0;
+    }
+
+    @Override
+    public boolean expire(F field, Duration ttl) {
+        return requests.number(Opcode.MAP_EXPIRE, fieldCodec.name(field), millis(ttl)) > 0;
+    }
+
+    @Override
+    public boolean persist(F field) {
+        return requests.number(Opcode.MAP_EXPIRE, fieldCodec.name(field), ClientRequest.TTL_NONE) > 0;
+    }
+
+    @Override
+    public TtlResult ttl(F field) {
+        return InternalView.ttlResult(requests.number(Opcode.MAP_TTL, fieldCodec.name(field)));
+    }
+
+    @Override
+    public Optional<V> getAndRemove(F field) {
+        return exchange(FieldCondition.PRESENT, ViewElement.named(fieldCodec.encode(field)));
+    }
+
+    @Override
+    public boolean compareAndRemove(F field, V expected) {
+        return replaceExactly(requests, fieldCodec.encode(field), valueCodec.encode(expected), null);
     }
 
     @Override
@@ -87,6 +196,11 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     }
 
     @Override
+    public ConcurrentMap<F, V> asMap() {
+        return new MapAdapter<>(this);
+    }
+
+    @Override
     public MapView<F, V> withOptions(RequestOptions options) {
         return with(requests.withOptions(options));
     }
@@ -96,11 +210,34 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
         return new DefaultMapView<>(other, fieldCodec, valueCodec);
     }
 
+    /** Changes a field if a condition is met, and returns the value that it had in either case. */
+    private Optional<V> exchange(FieldCondition condition, ViewElement next) {
+        Elements result = exchange(requests, condition, List.of(next), ClientRequest.TTL_NONE);
+        Supplier<Optional<V>> previous = () ->
+                result.elements().stream().findFirst().map(found -> valueCodec.decode(found.value(), found.name()));
+        return result.number() > 0 ? DataErrors.afterChange(previous) : previous.get();
+    }
+
+    private static Elements exchange(
+            ViewRequests sender, FieldCondition condition, List<ViewElement> elements, long wireTtl) {
+        return sender.execute(Opcode.MAP_EXCHANGE, elements, condition.ordinal(), wireTtl);
+    }
+
+    private static long millis(Duration ttl) {
+        return Durations.checkTtl("ttl", ttl).toMillis();
+    }
+
+    List<ViewElement> encode(Map<? extends F, ? extends V> entries) {
+        return Objects.requireNonNull(entries, "entries").entrySet().stream()
+                .map(entry -> encode(entry.getKey(), entry.getValue()))
+                .toList();
+    }
+
     private ViewElement encode(F field, V value) {
         return new ViewElement(fieldCodec.encode(field), valueCodec.encode(value), 0);
     }
 
-    private Map.Entry<F, V> decode(ViewElement element) {
+    Map.Entry<F, V> decode(ViewElement element) {
         return Map.entry(fieldCodec.decode(element.name()), valueCodec.decode(element.value(), element.name()));
     }
 }

@@ -6,6 +6,7 @@ import io.murmur.client.QueueOptions;
 import io.murmur.client.QueueView;
 import io.murmur.client.RequestOptions;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.DataType;
 import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
 import io.murmur.protocol.ViewElement;
@@ -46,6 +47,11 @@ public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
 
     Key key() {
         return requests.key();
+    }
+
+    @Override
+    public DataType dataType() {
+        return DataType.STREAM;
     }
 
     @Override
@@ -97,26 +103,18 @@ public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
     @Override
     public List<QueueMessage<E>> receive(int count, Duration maxWait) throws InterruptedException {
         ViewRequests.checkCount(count, Integer.MAX_VALUE);
-        long waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(Objects.requireNonNull(maxWait, "maxWait")));
-        long startNanos = requests.nowNanos();
-        boolean mayHaveMessage = true;
-        while (!Thread.interrupted()) {
-            List<ViewElement> received = mayHaveMessage ? queue.receive(count) : List.of();
-            if (received.isEmpty()) {
-                long remainingNanos = waitNanos - (requests.nowNanos() - startNanos);
-                if (remainingNanos <= 0) {
-                    return List.of();
-                }
-                mayHaveMessage = requests.awaitMessage(
-                        TimeUnit.NANOSECONDS.toMillis(remainingNanos) + 1, options.visibilityMillis());
-            } else {
-                List<QueueMessage<E>> messages = withoutDeadLetters(received);
-                if (!messages.isEmpty()) {
-                    return messages;
-                }
+        return requests.poll(() -> receiveNow(count), maxWait, Opcode.QUEUE_AWAIT, options.visibilityMillis());
+    }
+
+    /** Returns the next batch that does not consist of dead letters only; empty if no message is available. */
+    private List<QueueMessage<E>> receiveNow(int count) {
+        while (true) {
+            List<ViewElement> received = queue.receive(count);
+            List<QueueMessage<E>> messages = withoutDeadLetters(received);
+            if (received.isEmpty() || !messages.isEmpty() || Thread.currentThread().isInterrupted()) {
+                return messages;
             }
         }
-        throw new InterruptedException("interrupted while waiting for a message");
     }
 
     /**

@@ -2,13 +2,25 @@ package io.murmur.client.internal.view;
 
 import io.murmur.client.RequestOptions;
 import io.murmur.client.SetView;
+import io.murmur.model.DataType;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Implements {@link SetView}. */
 public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) implements SetView<E>, InternalView {
+    @Override
+    public DataType dataType() {
+        return DataType.SET;
+    }
+
     @Override
     public long size() {
         return requests.number(Opcode.SET_SIZE, List.of());
@@ -40,8 +52,32 @@ public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) im
     }
 
     @Override
+    public Set<E> random(int count) {
+        return setOf(requests.elements(Opcode.SET_RANDOM, List.of(), randomChoice(count))
+                .map(this::decode)
+                .toList());
+    }
+
+    @Override
+    public Set<E> pollRandom(int count) {
+        return setOf(requests.take(Opcode.SET_POP, this::decode, randomChoice(count)));
+    }
+
+    private static long[] randomChoice(int count) {
+        return new long[] {
+            ViewRequests.checkCount(count, ViewOperation.MAX_ELEMENTS),
+            ThreadLocalRandom.current().nextLong()
+        };
+    }
+
+    @Override
+    public Set<E> asSet() {
+        return new SetAdapter<>(this);
+    }
+
+    @Override
     public Iterator<E> iterator() {
-        return requests.scan(Opcode.SET_SCAN, member -> codec.decode(member.name()));
+        return requests.scan(Opcode.SET_SCAN, this::decode);
     }
 
     @Override
@@ -52,5 +88,13 @@ public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) im
     @Override
     public SetView<E> with(ViewRequests other) {
         return new DefaultSetView<>(other, codec);
+    }
+
+    private E decode(ViewElement member) {
+        return codec.decode(member.name());
+    }
+
+    private static <E> Set<E> setOf(List<E> members) {
+        return Collections.unmodifiableSet(new LinkedHashSet<>(members));
     }
 }

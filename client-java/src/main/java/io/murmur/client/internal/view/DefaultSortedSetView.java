@@ -1,10 +1,12 @@
 package io.murmur.client.internal.view;
 
+import io.murmur.client.IndexRange;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.ScoredMember;
 import io.murmur.client.SortedSetView;
+import io.murmur.client.internal.options.DefaultIndexRange;
+import io.murmur.model.DataType;
 import io.murmur.protocol.ViewElement;
-import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.util.Collection;
 import java.util.Iterator;
@@ -19,6 +21,11 @@ import java.util.OptionalLong;
 public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> codec)
         implements SortedSetView<E>, InternalView {
     private record Scored<E>(E member, double score) implements ScoredMember<E> {}
+
+    @Override
+    public DataType dataType() {
+        return DataType.SORTED_SET;
+    }
 
     @Override
     public long size() {
@@ -43,13 +50,13 @@ public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> cod
     }
 
     @Override
-    public List<ScoredMember<E>> range(long offset, int count) {
-        return readRange(Opcode.SORTED_SET_RANGE, offset, count);
+    public List<ScoredMember<E>> range(IndexRange ranks) {
+        return ranked().read(ranks);
     }
 
     @Override
-    public List<ScoredMember<E>> reverseRange(long offset, int count) {
-        return readRange(Opcode.SORTED_SET_REVERSE_RANGE, offset, count);
+    public List<ScoredMember<E>> reverseRange(IndexRange ranks) {
+        return ranked().reversed().read(ranks);
     }
 
     @Override
@@ -101,17 +108,30 @@ public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> cod
     }
 
     @Override
+    public long removeRange(IndexRange ranks) {
+        return requests.number(
+                Opcode.SORTED_SET_REMOVE_RANGE,
+                List.of(),
+                DefaultIndexRange.of(ranks).parameters());
+    }
+
+    @Override
+    public long removeRangeByScore(double min, double max) {
+        return requests.number(
+                Opcode.SORTED_SET_REMOVE_BY_SCORE,
+                List.of(),
+                Double.doubleToLongBits(min),
+                Double.doubleToLongBits(max));
+    }
+
+    @Override
     public Optional<ScoredMember<E>> pollFirst() {
-        return requests.elements(Opcode.SORTED_SET_POP_MIN, List.of())
-                .findFirst()
-                .map(this::decode);
+        return requests.take(Opcode.SORTED_SET_POP_MIN, this::decode).stream().findFirst();
     }
 
     @Override
     public Optional<ScoredMember<E>> pollLast() {
-        return requests.elements(Opcode.SORTED_SET_POP_MAX, List.of())
-                .findFirst()
-                .map(this::decode);
+        return requests.take(Opcode.SORTED_SET_POP_MAX, this::decode).stream().findFirst();
     }
 
     @Override
@@ -134,13 +154,8 @@ public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> cod
         return rank < 0 ? OptionalLong.empty() : OptionalLong.of(rank);
     }
 
-    private List<ScoredMember<E>> readRange(Opcode type, long offset, int count) {
-        if (offset < 0) {
-            throw new IllegalArgumentException("the offset must be at least 0, not " + offset);
-        }
-        return requests.elements(type, List.of(), ViewRequests.checkCount(count, ViewOperation.MAX_ELEMENTS), offset)
-                .map(this::decode)
-                .toList();
+    private IndexedElements<ScoredMember<E>> ranked() {
+        return new IndexedElements<>(requests, Opcode.SORTED_SET_RANGE, Opcode.SORTED_SET_REVERSE_RANGE, this::decode);
     }
 
     private ViewElement encode(E member, double score) {

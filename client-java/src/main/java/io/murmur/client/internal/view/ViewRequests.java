@@ -3,32 +3,48 @@ package io.murmur.client.internal.view;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.cache.ClientScope;
+import io.murmur.client.internal.cache.ComputeQueue;
+import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.CacheOperation;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
+import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.NameFormat;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.protocol.wire.MessageCodec;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the operations of one view, and waits for their results. Thread-safe. */
 public final class ViewRequests {
+    /** Keeps a change small enough to commit while other clients change the same collection. */
+    private static final int MAX_PART_BYTES = 1 << 20;
+
+    private final ClientScope scope;
     private final CacheRequests requests;
     private final Key key;
     private final DefaultRequestOptions readOptions;
@@ -37,16 +53,18 @@ public final class ViewRequests {
     /** Runs the operations as part of a transaction; null outside of one. */
     private final @Nullable Function<ClientRequest.View, Elements> transaction;
 
-    public ViewRequests(CacheRequests requests, Key key, RequestOptions options) {
-        this(requests, key, options, null);
+    public ViewRequests(ClientScope scope, CacheRequests requests, Key key, RequestOptions options) {
+        this(scope, requests, key, options, null);
     }
 
     private ViewRequests(
+            ClientScope scope,
             CacheRequests requests,
             Key key,
             RequestOptions options,
             @Nullable Function<ClientRequest.View, Elements> transaction) {
         this.transaction = transaction;
+        this.scope = scope;
         this.requests = requests;
         this.key = key;
         this.readOptions = CacheOperation.VIEW.check(options);
@@ -63,12 +81,12 @@ public final class ViewRequests {
     }
 
     ViewRequests withOptions(RequestOptions options) {
-        return new ViewRequests(requests, key, options, transaction);
+        return new ViewRequests(scope, requests, key, options, transaction);
     }
 
     /** Returns requests that pass their operations to a transaction instead of sending them. */
     public ViewRequests redirectTo(Function<ClientRequest.View, Elements> executor) {
-        return new ViewRequests(requests, key, readOptions, executor);
+        return new ViewRequests(scope, requests, key, readOptions, executor);
     }
 
     /** Returns the requests of the view's cache. */
@@ -84,7 +102,7 @@ public final class ViewRequests {
         return key;
     }
 
-    long nowNanos() {
+    private long nowNanos() {
         return requests.clock().monotonicNanos();
     }
 
@@ -96,6 +114,92 @@ public final class ViewRequests {
     /** Runs an operation, and returns the elements in its result. */
     Stream<ViewElement> elements(Opcode type, List<ViewElement> elements, long... parameters) {
         return execute(type, elements, parameters).elements().stream();
+    }
+
+    /** Runs an operation that removes elements, and decodes them. */
+    <T> List<T> take(Opcode type, Function<ViewElement, T> decode, long... parameters) {
+        Stream<ViewElement> taken = elements(type, List.of(), parameters);
+        return DataErrors.afterChange(() -> taken.map(decode).toList());
+    }
+
+    /**
+     * Repeats an attempt to take elements until it returns some, or the time is up. Waits between the attempts.
+     *
+     * @param await the long poll, whose first parameter is its duration
+     * @param otherParameters the remaining parameters of the long poll
+     */
+    <T> List<T> poll(Supplier<List<T>> attempt, Duration maxWait, Opcode await, long... otherParameters)
+            throws InterruptedException {
+        long waitNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(Objects.requireNonNull(maxWait, "maxWait")));
+        if (transaction != null && waitNanos > 0) {
+            throw new IllegalStateException("a transaction cannot wait for an element; poll without waiting");
+        }
+        long startNanos = nowNanos();
+        boolean mayHaveElement = true;
+        while (!Thread.interrupted()) {
+            List<T> taken = mayHaveElement ? attempt.get() : List.of();
+            long remainingNanos = waitNanos - (nowNanos() - startNanos);
+            if (!taken.isEmpty() || remainingNanos <= 0) {
+                return taken;
+            }
+            mayHaveElement = await(await, TimeUnit.NANOSECONDS.toMillis(remainingNanos) + 1, otherParameters);
+        }
+        throw new InterruptedException("interrupted while waiting at " + NameFormat.of(key));
+    }
+
+    /**
+     * Runs an optimistic update of a field on the calling thread; see {@link ComputeQueue}.
+     *
+     * @param attempt reads the field with the given requests, which are SERIAL, and returns the conditional write
+     */
+    <T> T compute(byte[] field, Function<ViewRequests, FieldUpdate<T>> attempt) {
+        if (transaction != null) {
+            // The commit detects conflicts, and conflicting transactions take turns there.
+            FieldUpdate<T> update;
+            do {
+                update = attempt.apply(this);
+            } while (!update.write().test(this));
+            return update.result();
+        }
+        requests.router().checkBlockingAllowed();
+        return CallerExecutor.run(caller -> scope.computeQueue()
+                .run(
+                        List.of(key, ByteBuffer.wrap(field)),
+                        requests,
+                        writeOptions,
+                        readOptions -> CompletableFuture.supplyAsync(
+                                        () -> attempt.apply(withOptions(readOptions)), caller)
+                                .thenApply(update -> new ComputeQueue.Update<>(
+                                        update.result(),
+                                        options -> CompletableFuture.supplyAsync(
+                                                () -> update.write().test(withOptions(options)), caller)))));
+    }
+
+    /**
+     * The outcome of reading a field and applying a function to it.
+     *
+     * @param write stores the result, and returns false if the field has changed since it was read
+     */
+    record FieldUpdate<T>(T result, Predicate<ViewRequests> write) {}
+
+    /** Splits elements into parts that each fit into one request. */
+    static List<List<ViewElement>> split(List<ViewElement> elements) {
+        List<List<ViewElement>> parts = new ArrayList<>();
+        int start = 0;
+        long bytes = 0;
+        for (int i = 0; i < elements.size(); i++) {
+            long size = ViewElement.totalBytes(elements.subList(i, i + 1));
+            if (i - start == ViewOperation.MAX_ELEMENTS || (i > start && bytes + size > MAX_PART_BYTES)) {
+                parts.add(elements.subList(start, i));
+                start = i;
+                bytes = 0;
+            }
+            bytes += size;
+        }
+        if (start < elements.size()) {
+            parts.add(elements.subList(start, elements.size()));
+        }
+        return parts;
     }
 
     /** Iterates with an operation that takes and returns a cursor. */
@@ -140,22 +244,23 @@ public final class ViewRequests {
         return (Elements) Futures.await(requests.send(call(operation, type.isWrite() ? writeOptions : readOptions)));
     }
 
-    /** Waits briefly, and returns whether the queue may have a message. Does not notify the request observer. */
-    boolean awaitMessage(long maxWaitMillis, long visibilityMillis) throws InterruptedException {
+    /** Waits briefly, and returns whether there may be an element. Does not notify the request observer. */
+    private boolean await(Opcode type, long maxWaitMillis, long[] otherParameters) throws InterruptedException {
         long timeoutMillis = requests.timeout(readOptions).toMillis();
         // An attempt counts as late after a third of the timeout.
         long waitMillis = Math.min(Math.min(maxWaitMillis, ViewOperation.MAX_WAIT_MILLIS), timeoutMillis / 6);
         Consistency level =
                 Consistency.SERIAL.equals(writeOptions.wireLevel()) ? Consistency.QUORUM : Consistency.LOCAL_QUORUM;
-        PendingCall call =
-                call(ViewOperation.of(Opcode.QUEUE_AWAIT, List.of(), waitMillis, visibilityMillis), withLevel(level));
+        long[] parameters = LongStream.concat(LongStream.of(waitMillis), LongStream.of(otherParameters))
+                .toArray();
+        PendingCall call = call(ViewOperation.of(type, List.of(), parameters), withLevel(level));
         return ((Elements) Futures.awaitInterruptibly(requests.send(call))).number() > 0;
     }
 
     private PendingCall call(ViewOperation operation, DefaultRequestOptions options) {
         Opcode type = operation.type();
-        boolean mayBeSlow = type == Opcode.QUEUE_AWAIT
-                || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
+        boolean mayBeSlow =
+                type.isAwait() || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
         PendingCall call = requests.call(
                 key,
                 (id, epoch, deadline, origin) -> new ClientRequest.View(
@@ -164,7 +269,7 @@ public final class ViewRequests {
                 mayBeSlow,
                 options);
         call.nameKeyInErrors();
-        if (type.isWrite() || type == Opcode.QUEUE_AWAIT) {
+        if (type.isWrite() || type.isAwait()) {
             call.shareCoordinator();
         }
         return call;

@@ -1,13 +1,20 @@
 package io.murmur.datatypes.operation;
 
 import io.murmur.datatypes.collection.BinaryString;
+import io.murmur.datatypes.collection.NamedElements;
+import io.murmur.datatypes.collection.RankRange;
+import io.murmur.datatypes.collection.ScanPage;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
 import io.murmur.model.DataType;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the untrusted arguments of an operation. Invalid ones cause an {@link InvalidOperationException}. */
 record Arguments(ViewOperation operation) {
@@ -22,6 +29,8 @@ record Arguments(ViewOperation operation) {
             case SET -> DataType.SET;
             case SORTED_SET -> DataType.SORTED_SET;
             case QUEUE -> DataType.STREAM;
+            case LIST -> DataType.LIST;
+            case ANY -> DataType.values()[(int) parameter(0, DataType.HASH.ordinal(), DataType.STREAM.ordinal())];
         };
     }
 
@@ -68,6 +77,49 @@ record Arguments(ViewOperation operation) {
     /** Returns the requested number of elements. */
     int count() {
         return (int) parameter(0, 1, ViewOperation.MAX_ELEMENTS);
+    }
+
+    boolean flag(int index) {
+        return parameter(index, 0, 1) == 1;
+    }
+
+    /** Returns the part of a collection that the first three parameters describe. */
+    RankRange range(int size) {
+        RankRange range = RankRange.of(0, size).limit(parameter(1, 0, Long.MAX_VALUE), parameter(0, 0, Long.MAX_VALUE));
+        return flag(2) ? range.mirrored(size) : range;
+    }
+
+    /** Returns the part of a collection that a count and an offset from one end describe. */
+    RankRange batch(int size, boolean isFromEnd) {
+        RankRange range = RankRange.of(0, size).limit(Math.max(0, parameter(1)), count());
+        return isFromEnd ? range.mirrored(size) : range;
+    }
+
+    /** Returns the expiry time for a parameter that is a TTL or {@link ClientRequest#TTL_NONE}. */
+    long expiresAtMillis(int index, long startMillis) {
+        long ttlMillis = parameter(index);
+        return ttlMillis == ClientRequest.TTL_NONE
+                ? Cell.NEVER
+                : startMillis + parameter(index, 1, CacheSettings.MAX_TIME_TO_LIVE.toMillis());
+    }
+
+    /** Returns the result of a request for a TTL, given the expiry time or null if there is no such key or field. */
+    static ClientReply.Elements ttl(@Nullable Long expiresAtMillis, long nowMillis) {
+        if (expiresAtMillis == null) {
+            return ClientReply.Elements.of(ViewOperation.TTL_ABSENT);
+        }
+        return ClientReply.Elements.of(
+                expiresAtMillis == Cell.NEVER ? ClientRequest.TTL_NONE : Math.max(1, expiresAtMillis - nowMillis));
+    }
+
+    /** Performs one step of a scan. A flat collection takes one step, or its conversion to pages would repeat names. */
+    ScanPage<BinaryString> scan(NamedElements collection) {
+        int count = count();
+        return collection.scan(parameter(1), collection.snapshot() == null ? ViewOperation.MAX_ELEMENTS : count);
+    }
+
+    static List<ViewElement> named(List<BinaryString> names) {
+        return names.stream().map(name -> ViewElement.named(name.bytes())).toList();
     }
 
     double score(int index) {

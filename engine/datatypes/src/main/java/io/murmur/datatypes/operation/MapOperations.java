@@ -6,18 +6,30 @@ import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.ScanPage;
 import io.murmur.model.Cell;
 import io.murmur.model.NameFormat;
+import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation.FieldCondition;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the operations of a map view to a hash. */
+/** Applies one operation of a map view to a hash. */
 final class MapOperations {
-    private MapOperations() {}
+    private final HashFields hash;
+    private final Arguments arguments;
+    private final long arrivalMillis;
+    private final long nowMillis;
 
-    static Elements apply(HashFields hash, Arguments arguments) {
+    MapOperations(HashFields hash, Arguments arguments, long arrivalMillis, long nowMillis) {
+        this.hash = hash;
+        this.arguments = arguments;
+        this.arrivalMillis = arrivalMillis;
+        this.nowMillis = nowMillis;
+    }
+
+    Elements apply() {
         List<BinaryString> names = arguments.names();
         if (arguments.type().isWrite()) {
             hash.prefetchForChange(names);
@@ -25,29 +37,38 @@ final class MapOperations {
         return switch (arguments.type()) {
             case MAP_SIZE -> Elements.of(hash.size());
             case MAP_CONTAINS -> Elements.of(hash.contains(arguments.name()) ? 1 : 0);
-            case MAP_GET -> Elements.of(read(hash, names));
+            case MAP_GET -> Elements.of(read(names));
             case MAP_SCAN -> {
-                ScanPage<BinaryString> page = hash.scan(arguments.parameter(1), arguments.count());
-                yield Elements.of(page.cursor(), read(hash, page.elements()));
+                ScanPage<BinaryString> page = arguments.scan(hash);
+                yield Elements.of(page.cursor(), read(page.elements()));
             }
-            case MAP_PUT -> Arguments.countSuccesses(arguments.elements(), field -> put(hash, field));
+            case MAP_PUT -> Arguments.countSuccesses(arguments.elements(), field -> put(field, Cell.NEVER));
             case MAP_PUT_IF_ABSENT ->
                 Arguments.countSuccesses(
-                        arguments.elements(), field -> !hash.contains(Arguments.nameOf(field)) && put(hash, field));
+                        arguments.elements(),
+                        field -> !hash.contains(Arguments.nameOf(field)) && put(field, Cell.NEVER));
             case MAP_COMPARE_AND_SET -> {
                 boolean matches = Arrays.equals(hash.value(arguments.name()), Arguments.valueOf(arguments.element(0)));
                 if (matches) {
-                    put(hash, arguments.element(1));
+                    put(arguments.element(1), Cell.NEVER);
                 }
                 yield Elements.of(matches ? 1 : 0);
             }
-            case MAP_INCREMENT -> Elements.of(increment(hash, arguments.name(), arguments.parameter(0)));
+            case MAP_INCREMENT -> Elements.of(increment(arguments.name(), arguments.parameter(0)));
             case MAP_REMOVE -> Arguments.countSuccesses(names, hash::remove);
+            case MAP_TTL -> Arguments.ttl(hash.expiresAtMillis(arguments.name()), nowMillis);
+            case MAP_EXPIRE -> Elements.of(expire(arguments.name(), expiresAtMillis(0)) ? 1 : 0);
+            case MAP_PUT_EXPIRING -> {
+                long expiresAtMillis = expiresAtMillis(0);
+                hash.prefetchForExpiry(names, expiresAtMillis);
+                yield Arguments.countSuccesses(arguments.elements(), field -> put(field, expiresAtMillis));
+            }
+            case MAP_EXCHANGE -> exchange(arguments.element(0));
             default -> throw new IllegalArgumentException("not a map operation: " + arguments.type());
         };
     }
 
-    private static List<ViewElement> read(HashFields hash, List<BinaryString> names) {
+    private List<ViewElement> read(List<BinaryString> names) {
         hash.prefetch(names);
         return names.stream()
                 .distinct()
@@ -56,8 +77,45 @@ final class MapOperations {
                 .toList();
     }
 
-    private static boolean put(HashFields hash, ViewElement field) {
-        return hash.put(Arguments.nameOf(field), Arguments.valueOf(field), Cell.NEVER);
+    private boolean put(ViewElement field, long expiresAtMillis) {
+        return hash.put(Arguments.nameOf(field), Arguments.valueOf(field), expiresAtMillis);
+    }
+
+    /** Counts from the request's arrival, so that a rerun produces the pages that were stored ahead. */
+    private long expiresAtMillis(int ttlParameter) {
+        return Math.max(arguments.expiresAtMillis(ttlParameter, arrivalMillis), nowMillis + 1);
+    }
+
+    private boolean expire(BinaryString name, long expiresAtMillis) {
+        Long previous = hash.expiresAtMillis(name);
+        if (previous != null && previous != expiresAtMillis) {
+            hash.expireAt(name, expiresAtMillis);
+        }
+        return previous != null;
+    }
+
+    private Elements exchange(ViewElement next) {
+        FieldCondition[] conditions = FieldCondition.values();
+        FieldCondition condition = conditions[(int) arguments.parameter(0, 0, conditions.length - 1)];
+        HashFields.Field previous = hash.get(Arguments.nameOf(next));
+        boolean isMet = switch (condition) {
+            case ALWAYS -> true;
+            case ABSENT -> previous == null;
+            case PRESENT -> previous != null;
+            case EQUAL -> previous != null && Arrays.equals(previous.value(), Arguments.valueOf(arguments.element(1)));
+        };
+        if (isMet && next.value() == null) {
+            hash.remove(Arguments.nameOf(next));
+        } else if (isMet && arguments.parameter(1) == AtomicOperation.TTL_KEEP) {
+            put(next, previous == null ? Cell.NEVER : previous.expiresAtMillis());
+        } else if (isMet) {
+            put(next, expiresAtMillis(1));
+        }
+        return Elements.of(
+                isMet ? 1 : 0,
+                previous == null || (isMet && condition == FieldCondition.EQUAL)
+                        ? List.of()
+                        : List.of(new ViewElement(next.name(), previous.value(), 0)));
     }
 
     /** Returns null unless the value has exactly the format of {@link Long#toString(long)}. */
@@ -67,7 +125,7 @@ final class MapOperations {
         return number != null && number.toString().equals(text) ? number : null;
     }
 
-    private static long increment(HashFields hash, BinaryString name, long delta) {
+    private long increment(BinaryString name, long delta) {
         HashFields.Field field = hash.get(name);
         Long current = field == null ? Long.valueOf(0) : parseCounter(field.value());
         if (current == null) {

@@ -4,8 +4,8 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScanPage;
 import io.murmur.protocol.ClientReply.Elements;
-import io.murmur.protocol.ViewElement;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /** Applies the operations of a set view. */
 final class SetOperations {
@@ -20,16 +20,23 @@ final class SetOperations {
             case SET_SIZE -> Elements.of(set.size());
             case SET_CONTAINS -> Elements.of(set.contains(arguments.name()) ? 1 : 0);
             case SET_SCAN -> {
-                ScanPage<BinaryString> page = set.scan(arguments.parameter(1), arguments.count());
-                yield Elements.of(
-                        page.cursor(),
-                        page.elements().stream()
-                                .map(member -> ViewElement.named(member.bytes()))
-                                .toList());
+                ScanPage<BinaryString> page = arguments.scan(set);
+                yield Elements.of(page.cursor(), Arguments.named(page.elements()));
             }
             case SET_ADD -> Arguments.countSuccesses(members, set::add);
             case SET_REMOVE -> Arguments.countSuccesses(members, set::remove);
+            case SET_RANDOM -> Elements.of(Arguments.named(random(set, arguments)));
+            case SET_POP -> {
+                List<BinaryString> chosen = random(set, arguments);
+                set.removeAll(chosen);
+                yield Elements.of(Arguments.named(chosen));
+            }
             default -> throw new IllegalArgumentException("not a set operation: " + arguments.type());
         };
+    }
+
+    /** Uses the client's seed, so that each run selects the members whose pages the previous run has requested. */
+    private static List<BinaryString> random(MemberSet set, Arguments arguments) {
+        return set.random(arguments.count(), true, new SplittableRandom(arguments.parameter(1)));
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.operation;
 
+import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.protocol.ClientReply.Elements;
@@ -25,17 +26,10 @@ final class SortedSetOperations {
                 int rank = set.rank(arguments.name());
                 yield Elements.of(rank < 0 ? rank : size - 1 - rank);
             }
-            case SORTED_SET_RANGE -> {
-                int from = Math.clamp(arguments.parameter(1), 0, size);
-                yield result(set.range(from, from + Math.min(size - from, arguments.count())));
-            }
-            case SORTED_SET_REVERSE_RANGE -> {
-                int to = size - Math.clamp(arguments.parameter(1), 0, size);
-                yield result(set.range(Math.max(0, to - arguments.count()), to).reversed());
-            }
-            case SORTED_SET_COUNT ->
-                Elements.of(Math.max(
-                        0, set.countBelow(arguments.score(1), true) - set.countBelow(arguments.score(0), false)));
+            case SORTED_SET_RANGE -> result(read(set, arguments.batch(size, false)));
+            case SORTED_SET_REVERSE_RANGE ->
+                result(read(set, arguments.batch(size, true)).reversed());
+            case SORTED_SET_COUNT -> Elements.of(byScore(set, arguments).length());
             case SORTED_SET_SCAN -> scan(set, arguments);
             case SORTED_SET_ADD -> {
                 set.putAll(arguments.elements().stream()
@@ -50,10 +44,25 @@ final class SortedSetOperations {
                 yield Elements.of(Double.doubleToLongBits(sum));
             }
             case SORTED_SET_REMOVE -> Elements.of(set.removeAll(arguments.names()));
+            case SORTED_SET_REMOVE_RANGE -> remove(set, arguments.range(size));
+            case SORTED_SET_REMOVE_BY_SCORE -> remove(set, byScore(set, arguments));
             case SORTED_SET_POP_MIN -> result(set.pop(true, 1));
             case SORTED_SET_POP_MAX -> result(set.pop(false, 1));
             default -> throw new IllegalArgumentException("not a sorted-set operation: " + arguments.type());
         };
+    }
+
+    private static RankRange byScore(ScoredMembers set, Arguments arguments) {
+        return RankRange.of(set.countBelow(arguments.score(0), false), set.countBelow(arguments.score(1), true));
+    }
+
+    private static List<Scored> read(ScoredMembers set, RankRange range) {
+        return set.range(range.from(), range.to());
+    }
+
+    private static Elements remove(ScoredMembers set, RankRange range) {
+        set.removeRange(range.from(), range.to());
+        return Elements.of(range.length());
     }
 
     private static Elements scan(ScoredMembers set, Arguments arguments) {

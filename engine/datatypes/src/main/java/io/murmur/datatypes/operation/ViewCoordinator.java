@@ -16,7 +16,6 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
-import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.Arrays;
@@ -74,7 +73,7 @@ public final class ViewCoordinator {
             moveDeadLetters(request, sinceNanos, reply);
         } else if (operation.type().isWrite()) {
             update(request, sinceNanos, reply);
-        } else if (operation.type() == Opcode.QUEUE_AWAIT) {
+        } else if (operation.type().isAwait()) {
             new MessagePoll(request, reply).start(sinceNanos);
         } else {
             read(request, sinceNanos, reply);
@@ -100,7 +99,7 @@ public final class ViewCoordinator {
                 function(request, pages),
                 outcome -> {
                     reply.accept(resultOf(outcome));
-                    if (request.operation().type() == Opcode.QUEUE_RECEIVE && announced.containsKey(request.key())) {
+                    if (request.operation().type().isTake() && announced.containsKey(request.key())) {
                         announced.get(request.key()).getFirst().endAnnouncement();
                     }
                 });
@@ -173,7 +172,7 @@ public final class ViewCoordinator {
     }
 
     /**
-     * The long poll of a client that waits for a message. The client must then request the message itself, so a dead
+     * The long poll of a client that waits for a message or a list element. The client must then request the message itself, so a dead
      * client never receives one. Each message ends one poll.
      */
     private final class MessagePoll {
@@ -191,7 +190,7 @@ public final class ViewCoordinator {
         }
 
         void start(long sinceNanos) {
-            waiters.add(Opcode.QUEUE_AWAIT, List.of(request.key()), wakeUp, 1);
+            waiters.add(request.operation().type(), List.of(request.key()), wakeUp, 1);
             int waitMillis = Math.clamp(request.operation().parameters().getFirst(), 0, ViewOperation.MAX_WAIT_MILLIS);
             read(request, sinceNanos, result -> {
                 onRead(result);
@@ -227,7 +226,7 @@ public final class ViewCoordinator {
         private void complete(Result result) {
             if (!hasReplied) {
                 hasReplied = true;
-                waiters.remove(Opcode.QUEUE_AWAIT, List.of(request.key()), wakeUp);
+                waiters.remove(request.operation().type(), List.of(request.key()), wakeUp);
                 reply.accept(result);
             }
         }

@@ -1,6 +1,7 @@
 package io.murmur.datatypes.operation;
 
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.datatypes.collection.ScoredMembers;
@@ -69,7 +70,14 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
         try {
             arguments.requireSupport(pages.clusterVersion());
             return switch (arguments.type().structure()) {
-                case MAP -> run(current, nowMillis, HashFields::of, MapOperations::apply);
+                case ANY -> CollectionOperations.apply(current, arguments, nowMillis);
+                case LIST -> run(current, nowMillis, ElementList::of, ListOperations::apply);
+                case MAP ->
+                    run(
+                            current,
+                            nowMillis,
+                            HashFields::of,
+                            (hash, given) -> new MapOperations(hash, given, arrivalMillis, nowMillis).apply());
                 case SET -> run(current, nowMillis, MemberSet::of, SetOperations::apply);
                 case SORTED_SET -> run(current, nowMillis, ScoredMembers::of, SortedSetOperations::apply);
                 case QUEUE ->

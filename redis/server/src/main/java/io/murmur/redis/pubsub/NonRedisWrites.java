@@ -89,16 +89,31 @@ public final class NonRedisWrites {
 
     private static void collectionChanged(ClientRequest.View view, KeyEffect effect, Listener listener) {
         String command = switch (view.operation().type()) {
-            case MAP_PUT, MAP_PUT_IF_ABSENT, MAP_COMPARE_AND_SET -> "hset";
+            case COLLECTION_EXPIRE -> ttlMillis(view) > 0 ? "expire" : "persist";
+            case COLLECTION_CLEAR -> "del";
+            case MAP_PUT, MAP_PUT_EXPIRING, MAP_PUT_IF_ABSENT, MAP_COMPARE_AND_SET -> "hset";
+            case MAP_EXCHANGE -> view.operation().elements().getFirst().value() == null ? "hdel" : "hset";
+            case MAP_EXPIRE -> ttlMillis(view) > 0 ? "hexpire" : "hpersist";
             case MAP_INCREMENT -> "hincrby";
             case MAP_REMOVE -> "hdel";
             case SET_ADD -> "sadd";
             case SET_REMOVE -> "srem";
+            case SET_POP -> "spop";
             case SORTED_SET_ADD -> "zadd";
             case SORTED_SET_INCREMENT -> "zincrby";
             case SORTED_SET_REMOVE -> "zrem";
             case SORTED_SET_POP_MIN -> "zpopmin";
             case SORTED_SET_POP_MAX -> "zpopmax";
+            case SORTED_SET_REMOVE_RANGE -> "zremrangebyrank";
+            case SORTED_SET_REMOVE_BY_SCORE -> "zremrangebyscore";
+            case LIST_ADD_FIRST -> "lpush";
+            case LIST_ADD_LAST -> "rpush";
+            case LIST_INSERT -> "linsert";
+            case LIST_SET -> "lset";
+            case LIST_REMOVE, LIST_REMOVE_AT, LIST_REMOVE_RANGE -> "lrem";
+            case LIST_TRIM -> "ltrim";
+            case LIST_POP_FIRST -> "lpop";
+            case LIST_POP_LAST -> "rpop";
             case QUEUE_SEND -> "xadd";
             default -> null;
         };
@@ -109,6 +124,15 @@ public final class NonRedisWrites {
                     new KeyChange(
                             effect != KeyEffect.CREATED, effect != KeyEffect.DELETED, false, false, List.of(), true));
         }
+        if ("hset".equals(command) && ttlMillis(view) > 0) {
+            listener.written(view.key(), "hexpire", KeyChange.stored(true, 0));
+        }
+    }
+
+    /** Returns the last parameter, which is the TTL of the operations that take one, or 0 if there is none. */
+    private static long ttlMillis(ClientRequest.View view) {
+        List<Long> parameters = view.operation().parameters();
+        return parameters.isEmpty() ? 0 : parameters.getLast();
     }
 
     private static void touched(Key key, long timeToLiveMillis, Listener listener) {

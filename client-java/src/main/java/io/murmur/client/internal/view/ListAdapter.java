@@ -1,0 +1,128 @@
+package io.murmur.client.internal.view;
+
+import io.murmur.client.IndexRange;
+import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation.Opcode;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.ListIterator;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link io.murmur.client.ListView#asList}. */
+@SuppressWarnings("unchecked") // The codec checks the type of a query's argument.
+final class ListAdapter<E> extends AbstractList<E> {
+    private final DefaultListView<E> view;
+
+    ListAdapter(DefaultListView<E> view) {
+        this.view = view;
+    }
+
+    @Override
+    public int size() {
+        return Math.toIntExact(view.size());
+    }
+
+    @Override
+    public E get(int index) {
+        return view.get(index).orElseThrow(() -> view.outOfBounds(index));
+    }
+
+    @Override
+    public boolean contains(@Nullable Object element) {
+        return indexOf(element) >= 0;
+    }
+
+    @Override
+    public int indexOf(@Nullable Object element) {
+        return view.codec().accepts(element) ? (int) view.indexOf((E) element).orElse(-1) : -1;
+    }
+
+    @Override
+    public int lastIndexOf(@Nullable Object element) {
+        return view.codec().accepts(element)
+                ? (int) view.lastIndexOf((E) element).orElse(-1)
+                : -1;
+    }
+
+    @Override
+    public E set(int index, E element) {
+        return view.set(index, element);
+    }
+
+    @Override
+    public boolean add(E element) {
+        view.addLast(element);
+        return true;
+    }
+
+    @Override
+    public void add(int index, E element) {
+        view.add(index, element);
+    }
+
+    @Override
+    public boolean addAll(Collection<? extends E> elements) {
+        return view.addAllInParts(elements);
+    }
+
+    @Override
+    public boolean addAll(int index, Collection<? extends E> elements) {
+        List<List<ViewElement>> parts = ViewRequests.split(view.codec().names(elements));
+        if (parts.isEmpty()) {
+            checkPosition(index);
+        }
+        long next = index;
+        for (List<ViewElement> part : parts) {
+            view.executeAt(Opcode.LIST_INSERT, next, part);
+            next += part.size();
+        }
+        return !parts.isEmpty();
+    }
+
+    @Override
+    public E remove(int index) {
+        return view.removeAt(index);
+    }
+
+    @Override
+    public boolean remove(@Nullable Object element) {
+        return view.codec().accepts(element) && view.removeFirstOccurrence((E) element);
+    }
+
+    @Override
+    protected void removeRange(int from, int to) {
+        view.removeRange(IndexRange.closedOpen(from, to));
+    }
+
+    @Override
+    public void clear() {
+        view.clear();
+    }
+
+    @Override
+    public Iterator<E> iterator() {
+        return listIterator(0);
+    }
+
+    @Override
+    public ListIterator<E> listIterator(int index) {
+        return new ListCursor<>(view, checkPosition(index));
+    }
+
+    /** Reads all elements, because the spliterator of a list must know its size. */
+    @Override
+    public Spliterator<E> spliterator() {
+        return Spliterators.spliterator(view.range(IndexRange.from(0)), Spliterator.ORDERED | Spliterator.NONNULL);
+    }
+
+    private int checkPosition(int index) {
+        if (index < 0 || (index > 0 && index > view.size())) {
+            throw view.outOfBounds(index);
+        }
+        return index;
+    }
+}
