@@ -75,7 +75,8 @@ public interface TransactionContext {
     /**
      * Returns a view of the same collection whose operations are part of this transaction. Each operation takes a round
      * trip. Transactions conflict only if one changes a result of the other, so they can use different elements of one
-     * collection concurrently.
+     * collection concurrently. Of a TTL, the commit checks only whether there is one. A view's methods cannot wait for
+     * an element, and throw an {@link IllegalStateException} instead.
      *
      * @throws IllegalArgumentException for a queue; use {@link #send} and {@link #acknowledge} instead
      */

@@ -641,6 +641,10 @@ public final class Engine implements Receiver {
             control.run(() -> journals.poll(getChanges, replyTo(request, callerLoop, reply)));
         } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {
             control.run(() -> invalidations.poll(getInvalidations, replyTo(request, callerLoop, reply)));
+        } else if (request instanceof ClientRequest.View view
+                && view.operation().type().isCombination()) {
+            EngineShard shard = router.shardOf(view.key());
+            shard.loop().run(() -> shard.commits().combineSets(view, sinceNanos, replyTo(request, callerLoop, reply)));
         } else if (request instanceof ClientRequest.View view) {
             EngineShard shard = router.shardOf(view.key());
             shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.ChangeEvent;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.ConcurrentModificationException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
@@ -47,6 +50,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -57,10 +61,12 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the Java client's collection views together with a Redis client. */
@@ -291,6 +297,128 @@ class CollectionViewsTest {
         assertThat(polled).hasSize(600);
         assertThat(set.pollRandom(600)).hasSize(400).doesNotContainAnyElementsOf(polled);
         assertThat(set.random(1)).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0} members, other cache: {1}")
+    @CsvSource({"6, false", "9000, false", "600, true"})
+    void combinesSets(int size, boolean usesOtherCache) throws Exception {
+        List<String> names = names(size);
+        Set<String> first = new HashSet<>(names.subList(0, size * 2 / 3));
+        Set<String> second = new HashSet<>(names.subList(size / 2, size));
+        SetView<String> other = (usesOtherCache ? TestCluster.strings(client) : cache).setView("other", TEXT);
+        SetView<String> absent = cache.setView("absent", TEXT);
+        SetView<String> target = cache.setView("target", TEXT).withOptions(PATIENT.ttl(HOUR));
+        set.addAll(first);
+        other.withOptions(PATIENT).addAll(second);
+
+        assertThat(set.union(List.of(other, absent, set))).isEqualTo(Sets.union(first, second));
+        assertThat(set.intersection(List.of(other))).isEqualTo(Sets.intersection(first, second));
+        assertThat(set.intersection(List.of(other, absent))).isEmpty();
+        assertThat(set.difference(List.of(absent, other))).isEqualTo(Sets.difference(first, second));
+
+        target.storeUnion(List.of(set, other));
+        assertThat(text("SCARD target")).isEqualTo(Integer.toString(size));
+        assertAbout(HOUR, target.ttl(), "PTTL target");
+        target.storeDifference(List.of(target, other));
+        assertThat(ImmutableSet.copyOf(target)).isEqualTo(Sets.difference(first, second));
+        target.storeIntersection(List.of(target, other));
+        assertThat(text("EXISTS target")).isEqualTo("0");
+    }
+
+    @Test
+    void storedCombinationKeepsTtlsOfMembersAndRejectsOtherTypes() throws Exception {
+        SetView<String> other = cache.setView("other", TEXT);
+        set.addAll(List.of("a", "b"));
+        other.add("a");
+        redis.run("SEXPIRE other 3600 MEMBERS 1 a");
+        set.storeUnion(List.of(set, other));
+        assertThat(text("STTL set MEMBERS 2 a b")).matches("\\[3[56]\\d\\d, -1]");
+
+        map.put("a", "1");
+        SetView<String> wrong = cache.setView("map", TEXT).withOptions(PATIENT);
+        String reason = "key 'map' of cache '" + cache.name() + "', the key holds a hash, not a set";
+        assertRejected(() -> set.union(List.of(wrong)), reason);
+        assertRejected(() -> set.storeUnion(List.of(other, wrong)), reason);
+        assertRejected(() -> wrong.storeUnion(List.of(set)), reason);
+        assertThatThrownBy(() -> set.storeUnion(List.of())).isInstanceOf(IllegalArgumentException.class);
+        assertThat(List.of(set.size(), map.size())).containsExactly(2L, 1L);
+    }
+
+    @Test
+    void unionIsAtomicWhileAnotherClientMovesMembers() throws Exception {
+        List<String> names = names(3_000);
+        set.addAll(names);
+        List<SetView<String>> others = List.of(cache.setView("other", TEXT));
+        AtomicBoolean isDone = new AtomicBoolean();
+        AtomicInteger moves = new AtomicInteger();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<?> mover = threads.submit(() -> {
+                while (!isDone.get()) {
+                    redis.run("SMOVE set other " + names.get(moves.getAndIncrement() % names.size()));
+                }
+                return null;
+            });
+            try {
+                for (int unions = 0; unions < 5 || (moves.get() < 10 && !mover.isDone()); unions++) {
+                    assertThat(set.union(others).size()).isEqualTo(names.size());
+                }
+            } finally {
+                isDone.set(true);
+            }
+            mover.get();
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    @Timeout(600)
+    void combinesSetsThatExceedOneReply() {
+        Set<String> names = new HashSet<>();
+        SetView<String> other = cache.setView("other", TEXT).withOptions(PATIENT);
+        for (List<String> part : Lists.partition(names(200_000), 10_000)) {
+            List<String> padded =
+                    part.stream().map(name -> name + "x".repeat(60)).toList();
+            (names.size() < 100_000 ? set : other).addAll(padded);
+            names.addAll(padded);
+        }
+        assertThat(set.union(List.of(other)).equals(names)).isTrue();
+        set.storeUnion(List.of(set, other));
+        assertThat(set.size()).isEqualTo(names.size());
+        assertThat(set.difference(List.of(other)).size()).isEqualTo(100_000);
+    }
+
+    @Test
+    void listsTtlsAndSetOperationsWorkInATransaction() {
+        SetView<String> other = cache.setView("other", TEXT);
+        list.addAll(names(1_000));
+        map.put("taken", "0", HOUR);
+        other.addAll(List.of("x", "y"));
+        sorted.addAll(Map.of("a", 1.0, "b", 2.0));
+        AtomicInteger runs = new AtomicInteger();
+
+        client.transaction(PATIENT, tx -> {
+            String element = tx.view(list).pollFirst().orElseThrow();
+            tx.view(map).merge("taken", element, String::concat);
+            tx.view(set).asSet().add(element);
+            tx.view(set).storeUnion(List.of(set, other));
+            tx.view(set).expire(DAY);
+            tx.view(sorted).removeRangeByScore(0, 1);
+            assertThat(tx.view(other).pollRandom(1)).hasSize(1);
+            assertThat(tx.view(set).intersection(List.of(other))).hasSize(1);
+            assertThat(tx.view(map).ttl("taken").remaining()).isPresent();
+            assertThat(tx.view(set).ttl().remaining()).isPresent();
+            assertThatThrownBy(() -> tx.view(list).pollFirst(HOUR)).hasMessageContaining("cannot wait");
+            assertThat(set.isEmpty()).isTrue();
+            if (runs.incrementAndGet() == 1) {
+                list.addFirst("first");
+            }
+        });
+
+        assertThat(runs).hasValue(2);
+        assertThat(set).containsExactlyInAnyOrder("first", "x", "y");
+        assertThat(map.get("taken")).contains("0first");
+        assertThat(List.of(list.size(), sorted.size(), other.size())).containsExactly(1_000L, 1L, 1L);
+        assertThat(set.ttl().remaining()).isPresent();
     }
 
     @Test
@@ -723,6 +851,7 @@ class CollectionViewsTest {
         assertNotified(() -> map.expire(HOUR), "expire");
         assertNotified(map::persist, "persist");
         assertNotified(map::clear, "del");
+        assertNotified(() -> set.storeIntersection(List.of(set)), "sinterstore");
         assertNotified(() -> set.pollRandom(1), "spop");
         sorted.addAll(Map.of("a", 1.0, "b", 2.0));
         assertNotified(() -> sorted.removeRangeByScore(1, 1), "zremrangebyscore");

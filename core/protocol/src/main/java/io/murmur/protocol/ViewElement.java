@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ViewElement(byte[] name, byte @Nullable [] value, long number) {
     /** An upper bound on the encoded size of the lengths and the number. */
-    private static final int OVERHEAD_BYTES = 19;
+    public static final int OVERHEAD_BYTES = 19;
 
     /** Returns an element that has only a name. */
     public static ViewElement named(byte[] name) {

@@ -30,6 +30,9 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     /** The result of an operation that names an index outside its list. */
     public static final long NO_INDEX = -1;
 
+    /** The result of a {@link Opcode#SET_COMBINE} that exceeds {@link #MAX_BYTES}. */
+    public static final long TOO_LARGE = -1;
+
     /** The view that an operation belongs to. */
     public enum Structure {
         MAP,
@@ -48,6 +51,14 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
         PRESENT,
         /** The field has the value of the second element. */
         EQUAL
+    }
+
+    /** A way to combine sets. The position of a constant is its wire code. */
+    public enum Combination {
+        UNION,
+        INTERSECTION,
+        /** The members of the first set that no other set has. */
+        DIFFERENCE
     }
 
     /** States whether an operation reveals stored data, changes it, or both. */
@@ -165,6 +176,15 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
         SET_RANDOM(Structure.SET, Access.READ, 2),
         /** Removes and returns random members. Parameters: count, seed. */
         SET_POP(Structure.SET, Access.READ_WRITE, 2),
+        /** Returns the given members that exist. */
+        SET_SELECT(Structure.SET, Access.READ, 0),
+        /**
+         * Returns the combination of the sets whose keys, in the same cache, are the names of the elements. Returns
+         * {@link #TOO_LARGE} if it does not fit into a reply. Needs a serial level. Parameter: {@link Combination}.
+         */
+        SET_COMBINE(Structure.SET, Access.READ, 1),
+        /** Like {@link #SET_COMBINE}, but replaces the key's set with the combination, and returns nothing. */
+        SET_STORE(Structure.SET, Access.READ_WRITE, 1),
         /** Removes members, and returns their number. Parameters: a range. */
         SORTED_SET_REMOVE_RANGE(Structure.SORTED_SET, Access.WRITE, 3),
         /** Removes members, and returns their number. Parameters: minimum and maximum score. */
@@ -233,6 +253,11 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
         /** Returns whether this takes the elements that a {@linkplain #isAwait long poll} has announced. */
         public boolean isTake() {
             return this == QUEUE_RECEIVE || this == LIST_POP_FIRST || this == LIST_POP_LAST;
+        }
+
+        /** Returns whether this combines several sets, and is therefore a transaction of its own. */
+        public boolean isCombination() {
+            return this == SET_COMBINE || this == SET_STORE;
         }
 
         public int parameterCount() {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Accesses one key of a new simulated cluster, through a different coordinator for each request. */
 final class SingleKeyClient {
 
-    private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "session");
+    static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "session");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final Queue<Message> replies = new ArrayDeque<>();

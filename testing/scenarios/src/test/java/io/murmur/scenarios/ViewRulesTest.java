@@ -187,6 +187,30 @@ class ViewRulesTest {
     }
 
     @Test
+    void retriedStoreOfACombinationIsAppliedOnce() {
+        assertThat(sizeAfterLateRetryOfStore(Mutant.NONE)).isEqualTo(200);
+        assertThat(sizeAfterLateRetryOfStore(Mutant.REPEAT_RETRIED_VIEW_OPERATION))
+                .isZero();
+    }
+
+    /** Empties a set by storing its difference from itself, fills it again, and then retries the first change. */
+    private static long sizeAfterLateRetryOfStore(Mutant mutant) {
+        SingleKeyClient client = new SingleKeyClient(mutant);
+        ViewOperation fill = ViewOperation.of(Opcode.SET_ADD, elements(200));
+        ViewOperation store = ViewOperation.of(
+                Opcode.SET_STORE,
+                Collections.nCopies(2, ViewElement.named(SingleKeyClient.KEY.bytes())),
+                ViewOperation.Combination.DIFFERENCE.ordinal());
+        run(client, fill);
+        IdempotencyKey origin = client.newOrigin();
+        assertThat(client.attempt(store, origin)).isInstanceOf(Elements.class);
+        client.crashLastCoordinator();
+        assertThat(run(client, fill).number()).isEqualTo(200);
+        assertThat(client.attempt(store, retryOf(origin))).isInstanceOf(Elements.class);
+        return run(client, ViewOperation.of(Opcode.SET_SIZE, List.of())).number();
+    }
+
+    @Test
     void onlyOneOfTwoConditionalChangesOfAFieldIsApplied() {
         assertThat(replaceTwice(Mutant.NONE)).containsExactlyInAnyOrder(0L, 1L);
         assertThat(replaceTwice(Mutant.IGNORE_EXPECTED_FIELD_VALUE)).containsExactly(1L, 1L);

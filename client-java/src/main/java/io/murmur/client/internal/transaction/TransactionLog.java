@@ -168,7 +168,7 @@ final class TransactionLog {
     }
 
     private void add(OneKey request, @Nullable Result result) {
-        byte[] expected = result == null ? null : CommitCodec.fingerprint(result);
+        byte[] expected = result == null ? null : CommitCodec.fingerprint(request, result);
         steps.add(new Step(request, expected));
         bytes += expected == null ? 0 : 1 + expected.length;
         KeyLog log = logOf(request.key());

@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,7 +110,9 @@ public final class DefaultQueueView<E> implements QueueView<E>, InternalView {
         while (true) {
             List<ViewElement> received = queue.receive(count);
             List<QueueMessage<E>> messages = withoutDeadLetters(received);
-            if (received.isEmpty() || !messages.isEmpty() || Thread.currentThread().isInterrupted()) {
+            if (received.isEmpty()
+                    || !messages.isEmpty()
+                    || Thread.currentThread().isInterrupted()) {
                 return messages;
             }
         }

@@ -5,12 +5,15 @@ import io.murmur.client.SetView;
 import io.murmur.model.DataType;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.ViewOperation.Combination;
 import io.murmur.protocol.ViewOperation.Opcode;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -68,6 +71,43 @@ public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) im
             ViewRequests.checkCount(count, ViewOperation.MAX_ELEMENTS),
             ThreadLocalRandom.current().nextLong()
         };
+    }
+
+    @Override
+    public Set<E> union(List<? extends SetView<E>> others) {
+        return combine(Combination.UNION, others);
+    }
+
+    @Override
+    public Set<E> intersection(List<? extends SetView<E>> others) {
+        return combine(Combination.INTERSECTION, others);
+    }
+
+    @Override
+    public Set<E> difference(List<? extends SetView<E>> others) {
+        return combine(Combination.DIFFERENCE, others);
+    }
+
+    @Override
+    public void storeUnion(List<? extends SetView<E>> sources) {
+        new SetAlgebra(this, Combination.UNION, sources).store();
+    }
+
+    @Override
+    public void storeIntersection(List<? extends SetView<E>> sources) {
+        new SetAlgebra(this, Combination.INTERSECTION, sources).store();
+    }
+
+    @Override
+    public void storeDifference(List<? extends SetView<E>> sources) {
+        new SetAlgebra(this, Combination.DIFFERENCE, sources).store();
+    }
+
+    private Set<E> combine(Combination combination, List<? extends SetView<E>> others) {
+        List<SetView<E>> all = new ArrayList<>(Objects.requireNonNull(others, "others"));
+        all.add(0, this);
+        return setOf(new SetAlgebra(this, combination, all)
+                .read().stream().map(this::decode).toList());
     }
 
     @Override

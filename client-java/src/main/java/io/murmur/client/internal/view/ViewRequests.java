@@ -1,6 +1,7 @@
 package io.murmur.client.internal.view;
 
 import io.murmur.client.RequestOptions;
+import io.murmur.client.TransactionContext;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.ClientScope;
@@ -14,9 +15,9 @@ import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.NameFormat;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
-import io.murmur.model.NameFormat;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -29,12 +30,12 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,28 @@ public final class ViewRequests {
     /** Returns requests that pass their operations to a transaction instead of sending them. */
     public ViewRequests redirectTo(Function<ClientRequest.View, Elements> executor) {
         return new ViewRequests(scope, requests, key, readOptions, executor);
+    }
+
+    boolean isInTransaction() {
+        return transaction != null;
+    }
+
+    /** Returns whether other requests are of the same client, and of no transaction unless these are too. */
+    boolean canJoin(ViewRequests other) {
+        return other.requests.router().equals(requests.router()) && (isInTransaction() || !other.isInTransaction());
+    }
+
+    /** Returns other requests that take part in the transaction of these. */
+    ViewRequests join(ViewRequests other) {
+        return other.redirectTo(Objects.requireNonNull(transaction));
+    }
+
+    /** Runs a function in a new transaction, with the serial level and the timeout of these requests. */
+    <T> T runTransaction(Function<TransactionContext, T> function) {
+        RequestOptions options = RequestOptions.defaults()
+                .consistency(new DefaultConsistencyLevel(Objects.requireNonNull(writeOptions.wireLevel())))
+                .timeout(requests.timeout(readOptions));
+        return scope.client().transactionResult(options, function);
     }
 
     /** Returns the requests of the view's cache. */
@@ -204,8 +227,14 @@ public final class ViewRequests {
 
     /** Iterates with an operation that takes and returns a cursor. */
     <T> Iterator<T> scan(Opcode type, Function<ViewElement, T> decode) {
+        return scan(type, BatchSize.FOR_ITERATION, decode);
+    }
+
+    <T> Iterator<T> scan(Opcode type, int batchSize, Function<ViewElement, T> decode) {
         return new BatchIterator<>(
-                (previous, count) -> execute(type, List.of(), count, previous == null ? 0 : previous.number()), decode);
+                (previous, count) -> execute(type, List.of(), count, previous == null ? 0 : previous.number()),
+                batchSize,
+                decode);
     }
 
     Elements execute(Opcode type, List<ViewElement> elements, long... parameters) {
@@ -241,7 +270,8 @@ public final class ViewRequests {
     /** Like {@link #execute}, within an action of {@link #observe}. */
     Elements executeUnobserved(Opcode type, List<ViewElement> elements, long... parameters) {
         ViewOperation operation = ViewOperation.of(type, checkSize(elements), parameters);
-        return (Elements) Futures.await(requests.send(call(operation, type.isWrite() ? writeOptions : readOptions)));
+        return (Elements) Futures.await(
+                requests.send(call(operation, type.isWrite() || type.isCombination() ? writeOptions : readOptions)));
     }
 
     /** Waits briefly, and returns whether there may be an element. Does not notify the request observer. */
@@ -259,8 +289,9 @@ public final class ViewRequests {
 
     private PendingCall call(ViewOperation operation, DefaultRequestOptions options) {
         Opcode type = operation.type();
-        boolean mayBeSlow =
-                type.isAwait() || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
+        boolean mayBeSlow = type.isAwait()
+                || type.isCombination()
+                || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
         PendingCall call = requests.call(
                 key,
                 (id, epoch, deadline, origin) -> new ClientRequest.View(

@@ -5,12 +5,14 @@ import io.murmur.model.Consistency;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Elements;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.Commit;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.ClientRequest.OneKey;
 import io.murmur.protocol.ClientRequest.Preview;
 import io.murmur.protocol.ClientRequest.Step;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.ViewOperation.Opcode;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
@@ -50,6 +52,18 @@ public final class CommitCodec {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
+    }
+
+    /** Like {@link #fingerprint(ClientReply.Result)}, but also ignores a remaining TTL, which differs at each commit. */
+    public static byte[] fingerprint(ClientRequest.OneKey request, ClientReply.Result result) {
+        return fingerprint(
+                result instanceof Elements ttl && readsTtl(request) ? Elements.of(Math.min(1, ttl.number())) : result);
+    }
+
+    private static boolean readsTtl(ClientRequest.OneKey request) {
+        return request instanceof ClientRequest.View view
+                && (view.operation().type() == Opcode.COLLECTION_TTL
+                        || view.operation().type() == Opcode.MAP_TTL);
     }
 
     private static void writeVisible(WireWriter out, @Nullable TypedValue value) {

@@ -4,12 +4,15 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
+import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.page.Workers;
 import io.murmur.model.Clock;
+import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.Commit;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.Failure;
@@ -17,7 +20,11 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commits the transactions of Java clients, on keys of any shards (decision 0070). Use it only on its shard's event
@@ -48,6 +55,51 @@ public final class CommitCoordinator {
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
     public void coordinate(Commit commit, long sinceNanos, Consumer<Result> reply) {
+        run(
+                commit,
+                sinceNanos,
+                reply,
+                (record, executor) -> new CommitTask(
+                        commit,
+                        record,
+                        new StagedKey.Environment(settings, limits, executor, clock.wallMillis()),
+                        executor::unpin));
+    }
+
+    /** Runs a view's {@linkplain io.murmur.protocol.ViewOperation.Opcode#isCombination combination of sets}, like a commit of one step. */
+    public void combineSets(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
+        Failure rejection = CombinationTask.rejection(request, settings);
+        if (rejection != null) {
+            reply.accept(new ClientReply.Failed(rejection));
+            return;
+        }
+        Commit commit = new Commit(
+                request.id(),
+                request.epoch(),
+                request.deadlineNanos(),
+                List.of(new ClientRequest.Step(request, null)),
+                Objects.requireNonNull(request.level()),
+                CombinationTask.commitId(request),
+                request.origin());
+        run(
+                commit,
+                sinceNanos,
+                reply,
+                (record, executor) ->
+                        new CombinationTask(request, record, executor, settings, store.maxElementsRead()));
+    }
+
+    /** The function of a commit's transaction. */
+    interface Task extends TransactionRun.Task<Result> {
+        /** Returns all keys that a run can use. */
+        List<Key> keys();
+    }
+
+    private void run(
+            Commit commit,
+            long sinceNanos,
+            Consumer<Result> reply,
+            BiFunction<@Nullable CompletionRecord, AtomicExecutor, Task> newTask) {
         Ring ring = rings.current();
         if (ring.version() < commit.sinceVersion()) {
             String detail = ClusterVersion.notFinalized("a transaction", commit.sinceVersion());
@@ -67,11 +119,7 @@ public final class CommitCoordinator {
         }
         AtomicExecutor executor = store.newOperation(loop);
         executor.runFor(new WaitingClient(commit.deadlineNanos()));
-        CommitTask task = new CommitTask(
-                commit,
-                record,
-                new StagedKey.Environment(settings, limits, executor, clock.wallMillis()),
-                executor::unpin);
+        Task task = newTask.apply(record, executor);
         executor.transact(
                 task.keys(),
                 commit.level(),

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A run ends early when a page is missing, and after a few milliseconds of work. The next run continues with the
  * same step, and repeats earlier steps only for keys whose values have changed. Runs never overlap.
  */
-final class CommitTask implements TransactionRun.Task<Result> {
+final class CommitTask implements CommitCoordinator.Task {
     private static final int NO_STEP = -1;
 
     private final Commit commit;
@@ -67,8 +67,8 @@ final class CommitTask implements TransactionRun.Task<Result> {
         this.keys = List.copyOf(byKey.values());
     }
 
-    /** Returns all keys that a run can use. */
-    List<Key> keys() {
+    @Override
+    public List<Key> keys() {
         List<Key> all = new ArrayList<>(keys.size() + 1);
         keys.forEach(each -> all.add(each.key));
         if (record != null) {
@@ -164,7 +164,7 @@ final class CommitTask implements TransactionRun.Task<Result> {
                 sliceCost += applied.cost();
                 effects[index] = applied.effect();
                 if (step.expected() != null) {
-                    if (!Arrays.equals(step.expected(), CommitCodec.fingerprint(applied.result()))) {
+                    if (!Arrays.equals(step.expected(), CommitCodec.fingerprint(step.request(), applied.result()))) {
                         return index;
                     }
                 } else if (rejection == null && applied.result() instanceof ClientReply.Failed failed) {

@@ -25,6 +25,13 @@ final class SetOperations {
             }
             case SET_ADD -> Arguments.countSuccesses(members, set::add);
             case SET_REMOVE -> Arguments.countSuccesses(members, set::remove);
+            case SET_SELECT -> {
+                set.prefetchNames(members);
+                yield Elements.of(
+                        Arguments.named(members.stream().filter(set::contains).toList()));
+            }
+            case SET_COMBINE, SET_STORE ->
+                throw new InvalidOperationException(arguments.type() + " cannot be a step of a transaction");
             case SET_RANDOM -> Elements.of(Arguments.named(random(set, arguments)));
             case SET_POP -> {
                 List<BinaryString> chosen = random(set, arguments);

@@ -16,6 +16,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.Arrays;

@@ -114,6 +114,11 @@ public final class PageStore {
         }
     }
 
+    /** Returns how many elements one command may hold in memory. */
+    public long maxElementsRead() {
+        return settings().maxElementsRead();
+    }
+
     FallbackResolver fallbacks() {
         return fallbacks;
     }

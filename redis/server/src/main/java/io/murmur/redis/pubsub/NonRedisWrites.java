@@ -9,6 +9,7 @@ import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ViewOperation.Combination;
 import java.util.List;
 
 /** Maps the writes of non-Redis clients to the equivalent Redis commands, for keyspace notifications. */
@@ -98,6 +99,13 @@ public final class NonRedisWrites {
             case MAP_REMOVE -> "hdel";
             case SET_ADD -> "sadd";
             case SET_REMOVE -> "srem";
+            case SET_STORE ->
+                switch (Combination.values()[
+                        view.operation().parameters().getFirst().intValue()]) {
+                    case UNION -> "sunionstore";
+                    case INTERSECTION -> "sinterstore";
+                    case DIFFERENCE -> "sdiffstore";
+                };
             case SET_POP -> "spop";
             case SORTED_SET_ADD -> "zadd";
             case SORTED_SET_INCREMENT -> "zincrby";
