@@ -51,7 +51,11 @@ public interface MapView<F, V> extends CollectionView, Iterable<Map.Entry<F, V>>
     /** Stores a value if the field exists, and returns the previous one; empty if nothing was stored. */
     Optional<V> replace(F field, V value);
 
-    /** Stores a value if the field has exactly the bytes of {@code expected}, and returns whether it was stored. */
+    /**
+     * Stores a value if the field has the expected one, and returns whether it was stored. If the bytes differ, further
+     * requests check for an equal value that another version of the application has written, and
+     * {@linkplain Codec#encodeReplacement keep its unknown properties}.
+     */
     boolean compareAndSet(F field, V expected, V value);
 
     /**

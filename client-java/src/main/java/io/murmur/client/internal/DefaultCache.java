@@ -226,7 +226,7 @@ final class DefaultCache<K, V> implements Cache<K, V> {
     @Override
     public <E> ListView<E> listView(K key, Codec<E> elementCodec) {
         ViewRequests requests = viewRequests(key);
-        return new DefaultListView<>(requests, CheckedCodec.ofValues(requests.key(), "element", elementCodec));
+        return new DefaultListView<>(requests, CheckedCodec.ofElements(requests.key(), elementCodec));
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.murmur.client.internal.cache.CacheNames;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.ClientScope;
 import io.murmur.client.internal.cache.ComputeQueue;
+import io.murmur.client.internal.codec.RememberingCodec;
 import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.lock.ClientPermits;
@@ -74,7 +75,8 @@ public final class DefaultMurmurClient implements MurmurClient {
         Objects.requireNonNull(keyCodec, "keyCodec");
         Objects.requireNonNull(valueCodec, "valueCodec");
         CacheRequests requests = new CacheRequests(CacheNames.check(name), router, clock, requestTimeout, serialLevel);
-        return new DefaultAsyncCache<>(scope, requests, keyCodec.canonical(), valueCodec).synchronous();
+        return new DefaultAsyncCache<>(scope, requests, RememberingCodec.ofNames(keyCodec, name), valueCodec)
+                .synchronous();
     }
 
     @Override

@@ -16,10 +16,11 @@ import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -159,8 +160,10 @@ public final class BatchOperations<K, V> {
             Collection<? extends K> keys, DefaultRequestOptions options) {
         Map<K, MurmurException> invalid = new LinkedHashMap<>();
         List<Item<K>> items = new ArrayList<>();
-        // Duplicates would be two writes of one key with the same version.
-        new LinkedHashSet<K>(keys).forEach(key -> item(key, () -> NO_VALUE, items, invalid));
+        keys.forEach(key -> item(key, () -> NO_VALUE, items, invalid));
+        // Duplicates would be two writes of one key with the same version. Equal keys may be stored differently.
+        Set<Item<K>> seen = new HashSet<>();
+        items.removeIf(item -> !seen.add(item));
         List<CompletableFuture<BatchResult<K, WriteResult>>> parts = new ArrayList<>();
         for (List<Item<K>> chunk : chunks(items)) {
             List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();

@@ -12,6 +12,7 @@ import io.murmur.client.ReadResult;
 import io.murmur.client.RequestTrace;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
+import io.murmur.client.internal.codec.PrefixPreservingCodec;
 import io.murmur.client.internal.codec.RawCodec;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.result.DataErrors;
@@ -123,16 +124,21 @@ public final class CacheCodec<K, V> {
         return stored;
     }
 
-    /**
-     * Returns whether two values are equal and have the same canonical encoding. Returns false if the value codec has
-     * no separate canonical form.
-     */
     boolean isEquivalent(V one, V other) {
-        Codec<V> canonical = values.canonical();
+        return isEquivalent(values, one, other);
+    }
+
+    /**
+     * Returns whether a compare-and-set treats two values as the same: they have the same encoding, or they are equal
+     * and have the same canonical encoding. The stored bytes of such values may differ.
+     */
+    public static <V> boolean isEquivalent(Codec<V> codec, V one, V other) {
         try {
-            return !canonical.equals(values)
-                    && Objects.deepEquals(one, other)
-                    && Arrays.equals(canonical.encode(one), canonical.encode(other));
+            Codec<V> canonical = codec.canonical();
+            return !(codec instanceof RawCodec || codec instanceof PrefixPreservingCodec)
+                    && (Arrays.equals(codec.encode(one), codec.encode(other))
+                            || (Objects.deepEquals(one, other)
+                                    && Arrays.equals(canonical.encode(one), canonical.encode(other))));
         } catch (IllegalArgumentException noCanonicalForm) {
             return false;
         }

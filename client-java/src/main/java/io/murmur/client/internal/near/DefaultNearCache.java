@@ -5,6 +5,7 @@ import io.murmur.client.CacheLoader;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.NearCache;
 import io.murmur.client.NearCacheStats;
+import io.murmur.client.internal.codec.RememberingCodec;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
 import io.murmur.client.internal.options.DefaultRequestOptions;
@@ -124,9 +125,12 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
                 .asMap();
     }
 
-    /** Wraps a byte array, so that it is compared by content. */
-    private static Object localKey(Object key) {
-        return key instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : Objects.requireNonNull(key, "key");
+    /** Returns the key itself, or its bytes if {@code equals} does not tell which entry it belongs to. */
+    private Object localKey(K key) {
+        if (key instanceof byte[] bytes) {
+            return ByteBuffer.wrap(bytes);
+        }
+        return RememberingCodec.isRemembered(Objects.requireNonNull(key, "key")) ? source.encode(key) : key;
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.options.Durations;
 import io.murmur.client.internal.result.DataErrors;
 import io.murmur.client.internal.view.InternalView;
+import io.murmur.client.internal.view.ViewTransaction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
@@ -37,7 +38,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -159,7 +159,17 @@ final class DefaultTransactionContext implements TransactionContext {
             throw new IllegalArgumentException(
                     "a transaction cannot view a queue; use its send and acknowledge methods");
         }
-        return redirect(view, this::observe);
+        return redirect(view, new ViewTransaction() {
+            @Override
+            public Elements execute(ClientRequest.View request) {
+                return observe(request);
+            }
+
+            @Override
+            public byte @Nullable [] readValue(Key key, byte[] field) {
+                return log.readValue(key, field);
+            }
+        });
     }
 
     @Override
@@ -173,7 +183,7 @@ final class DefaultTransactionContext implements TransactionContext {
     }
 
     @SuppressWarnings("unchecked") // The result has the class of the given view.
-    private <C extends CollectionView> C redirect(C view, Function<ClientRequest.View, Elements> executor) {
+    private <C extends CollectionView> C redirect(C view, ViewTransaction executor) {
         if (!(Objects.requireNonNull(view, "view") instanceof InternalView internal)) {
             throw new IllegalArgumentException("a transaction needs a view that a Cache has created, not " + view);
         }

@@ -13,6 +13,7 @@ import io.murmur.protocol.ClientRequest.Step;
 import io.murmur.protocol.wire.CommitCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +43,9 @@ final class TransactionLog {
         private boolean isObserved;
         private boolean isValueKnown;
         private @Nullable TypedValue value;
+
+        /** The values that were read from a map's fields, unless they have been removed since. */
+        private final Map<ByteBuffer, byte[]> fields = new HashMap<>();
 
         /** The id of the copy that a node keeps for previews, and the number of writes in that copy. */
         private long copyId;
@@ -88,6 +92,12 @@ final class TransactionLog {
     TypedValue knownValue(Key key) {
         KeyLog log = keys.get(key);
         return log != null && log.isValueKnown ? log.value : null;
+    }
+
+    /** Returns the value that was read from a map's field, or null if there is none or the field has been removed. */
+    byte @Nullable [] readValue(Key key, byte[] field) {
+        KeyLog log = keys.get(key);
+        return log == null ? null : log.fields.get(ByteBuffer.wrap(field));
     }
 
     /** Returns the value of a key after the transaction's writes so far, or null if the key is absent. */
@@ -173,6 +183,7 @@ final class TransactionLog {
         bytes += expected == null ? 0 : 1 + expected.length;
         KeyLog log = logOf(request.key());
         log.isObserved |= result != null;
+        trackFields(log.fields, request, result);
         if (request.isWrite()) {
             hasWrites = true;
             log.writes.add(request);
@@ -189,6 +200,23 @@ final class TransactionLog {
             log.value = put.value();
         } else if (request.isWrite()) {
             log.isValueKnown = false;
+        }
+    }
+
+    private static void trackFields(Map<ByteBuffer, byte[]> fields, OneKey request, @Nullable Result result) {
+        if (request instanceof ClientRequest.Delete) {
+            fields.clear();
+        } else if (request instanceof ClientRequest.View view && result instanceof ClientReply.Elements found) {
+            switch (view.operation().type()) {
+                case MAP_GET, MAP_SCAN ->
+                    found.elements().forEach(field -> fields.put(ByteBuffer.wrap(field.name()), field.value()));
+                case MAP_REMOVE, MAP_EXCHANGE ->
+                    view.operation().elements().stream()
+                            .filter(field -> field.value() == null)
+                            .forEach(field -> fields.remove(ByteBuffer.wrap(field.name())));
+                case COLLECTION_CLEAR -> fields.clear();
+                default -> {}
+            }
         }
     }
 }

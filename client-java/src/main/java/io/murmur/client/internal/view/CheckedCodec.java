@@ -3,6 +3,8 @@ package io.murmur.client.internal.view;
 import io.murmur.client.Codec;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.internal.codec.PrefixPreservingCodec;
+import io.murmur.client.internal.codec.RememberingCodec;
 import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -30,10 +32,16 @@ public final class CheckedCodec<T> {
         return new CheckedCodec<>(key, role, Objects.requireNonNull(codec, role + "Codec"));
     }
 
+    /** Wraps a codec for the elements of a list, which nodes search by their bytes. */
+    public static <T> CheckedCodec<T> ofElements(Key key, Codec<T> codec) {
+        return ofValues(
+                key, "element", RememberingCodec.ofElements(Objects.requireNonNull(codec, "elementCodec"), key));
+    }
+
     /** Wraps a codec for fields or members, which nodes identify by their bytes. */
     public static <T> CheckedCodec<T> ofNames(Key key, String role, Codec<T> codec) {
         return new CheckedCodec<>(
-                key, role, Objects.requireNonNull(codec, role + "Codec").canonical());
+                key, role, RememberingCodec.ofNames(Objects.requireNonNull(codec, role + "Codec"), key));
     }
 
     /** Returns whether an argument of a {@code java.util} query could be an element. */
@@ -96,6 +104,20 @@ public final class CheckedCodec<T> {
         } catch (RuntimeException e) {
             String place = field == null ? "" : " in field " + NameFormat.quote(field);
             throw DataErrors.undecodable(key, "a " + role + " of " + bytes.length + " bytes" + place, e);
+        }
+    }
+
+    /** Returns whether values with different bytes can be {@linkplain CacheCodec#isEquivalent equivalent}. */
+    boolean hasEquivalents() {
+        return !(codec instanceof PrefixPreservingCodec);
+    }
+
+    /** Returns whether stored bytes decode to a value that is equivalent to the given one. */
+    boolean matches(byte[] stored, T expected) {
+        try {
+            return CacheCodec.isEquivalent(codec, codec.decode(stored), expected);
+        } catch (RuntimeException undecodable) {
+            return false;
         }
     }
 }

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +111,29 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
 
     @Override
     public boolean compareAndSet(F field, V expected, V value) {
-        return requests.number(Opcode.MAP_COMPARE_AND_SET, List.of(encode(field, expected), encode(field, value))) > 0;
+        byte[] name = fieldCodec.encode(field);
+        return changeIfEqual(name, expected, (before, found) -> {
+            ViewElement next = new ViewElement(name, valueCodec.encodeReplacement(value, found), 0);
+            return requests.number(Opcode.MAP_COMPARE_AND_SET, List.of(new ViewElement(name, before, 0), next)) > 0;
+        });
+    }
+
+    /**
+     * Runs a change that requires an expected value. Nodes compare bytes, so the change is repeated if the field has an
+     * equal value with a different encoding.
+     *
+     * @param change receives the bytes to expect, and the same bytes again if they were read from the field
+     */
+    private boolean changeIfEqual(byte[] name, V expected, BiPredicate<byte[], byte @Nullable []> change) {
+        boolean isApplied = change.test(valueCodec.encode(expected), null);
+        while (!isApplied && valueCodec.hasEquivalents()) {
+            byte[] found = read(requests.withSerialReads(), name);
+            if (found == null || !valueCodec.matches(found, expected)) {
+                return false;
+            }
+            isApplied = change.test(found, found);
+        }
+        return isApplied;
     }
 
     @Override
@@ -177,7 +200,8 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
 
     @Override
     public boolean compareAndRemove(F field, V expected) {
-        return replaceExactly(requests, fieldCodec.encode(field), valueCodec.encode(expected), null);
+        byte[] name = fieldCodec.encode(field);
+        return changeIfEqual(name, expected, (before, found) -> replaceExactly(requests, name, before, null));
     }
 
     @Override
@@ -234,7 +258,8 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     }
 
     private ViewElement encode(F field, V value) {
-        return new ViewElement(fieldCodec.encode(field), valueCodec.encode(value), 0);
+        byte[] name = fieldCodec.encode(field);
+        return new ViewElement(name, valueCodec.encodeReplacement(value, requests.readInTransaction(name)), 0);
     }
 
     Map.Entry<F, V> decode(ViewElement element) {

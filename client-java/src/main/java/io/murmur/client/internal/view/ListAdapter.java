@@ -8,8 +8,10 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.murmur.client.ListView#asList}. */
@@ -51,6 +53,14 @@ final class ListAdapter<E> extends AbstractList<E> {
     @Override
     public E set(int index, E element) {
         return view.set(index, element);
+    }
+
+    @Override
+    public void replaceAll(UnaryOperator<E> operator) {
+        Objects.requireNonNull(operator, "operator");
+        for (ListCursor<E> cursor = new ListCursor<>(view, 0); cursor.hasNext(); ) {
+            cursor.replace(operator.apply(cursor.next()));
+        }
     }
 
     @Override

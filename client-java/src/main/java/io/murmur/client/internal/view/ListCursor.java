@@ -90,10 +90,20 @@ final class ListCursor<E> implements ListIterator<E> {
         return position - 1;
     }
 
+    /** Keeps nothing of the previous element, because {@link List#sort} moves elements with this method. */
     @Override
     public void set(E element) {
+        store(view.codec().encode(element));
+    }
+
+    /** Stores a changed copy of the element that was returned last, with its unknown properties. */
+    void replace(E element) {
+        store(view.codec().encodeReplacement(element, returnedElement().name()));
+    }
+
+    private void store(byte[] element) {
         ViewElement previous = returnedElement();
-        ViewElement next = ViewElement.named(view.codec().encodeReplacement(element, previous.name()));
+        ViewElement next = ViewElement.named(element);
         changeReturned(Opcode.LIST_SET, List.of(next, previous));
         batch.set(returned - batchStart, next);
     }

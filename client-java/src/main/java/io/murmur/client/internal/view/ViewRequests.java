@@ -52,7 +52,7 @@ public final class ViewRequests {
     private final DefaultRequestOptions writeOptions;
 
     /** Runs the operations as part of a transaction; null outside of one. */
-    private final @Nullable Function<ClientRequest.View, Elements> transaction;
+    private final @Nullable ViewTransaction transaction;
 
     public ViewRequests(ClientScope scope, CacheRequests requests, Key key, RequestOptions options) {
         this(scope, requests, key, options, null);
@@ -63,7 +63,7 @@ public final class ViewRequests {
             CacheRequests requests,
             Key key,
             RequestOptions options,
-            @Nullable Function<ClientRequest.View, Elements> transaction) {
+            @Nullable ViewTransaction transaction) {
         this.transaction = transaction;
         this.scope = scope;
         this.requests = requests;
@@ -86,8 +86,18 @@ public final class ViewRequests {
     }
 
     /** Returns requests that pass their operations to a transaction instead of sending them. */
-    public ViewRequests redirectTo(Function<ClientRequest.View, Elements> executor) {
+    public ViewRequests redirectTo(ViewTransaction executor) {
         return new ViewRequests(scope, requests, key, readOptions, executor);
+    }
+
+    /** Returns the value that the transaction has read from a field; null if there is none, or no transaction. */
+    byte @Nullable [] readInTransaction(byte[] field) {
+        return transaction == null ? null : transaction.readValue(key, field);
+    }
+
+    /** Returns requests whose reads have the serial level of the changes. */
+    ViewRequests withSerialReads() {
+        return withOptions(writeOptions);
     }
 
     boolean isInTransaction() {
@@ -240,7 +250,7 @@ public final class ViewRequests {
     Elements execute(Opcode type, List<ViewElement> elements, long... parameters) {
         if (transaction != null) {
             ViewOperation operation = ViewOperation.of(type, checkSize(elements), parameters);
-            return transaction.apply(
+            return transaction.execute(
                     new ClientRequest.View(0, 0, 0, key, operation, readOptions.wireTtl(), null, null));
         }
         return observe(type, () -> executeUnobserved(type, elements, parameters));

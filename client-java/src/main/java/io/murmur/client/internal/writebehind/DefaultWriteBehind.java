@@ -7,9 +7,11 @@ import io.murmur.client.WriteBehind;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.codec.RawCodec;
+import io.murmur.client.internal.codec.RememberingCodec;
 import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import io.murmur.model.Key;
+import io.murmur.model.NameFormat;
 import io.murmur.model.TypedValue;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -45,7 +47,7 @@ public final class DefaultWriteBehind<K, V> implements WriteBehind<K, V> {
         Set<K> deleted = new LinkedHashSet<>();
         for (UnwrittenRow row : rows) {
             TypedValue value = row.value();
-            K key = codec.exactKey(row.key());
+            K key = completeKey(codec, row.key());
             if (value == null) {
                 deleted.add(key);
             } else {
@@ -53,6 +55,17 @@ public final class DefaultWriteBehind<K, V> implements WriteBehind<K, V> {
             }
         }
         writer.writeAll(values, deleted);
+    }
+
+    /** Decodes a key, and throws if a property is lost, because the writer would then change another row. */
+    private static <K> K completeKey(CacheCodec<K, ?> codec, Key stored) {
+        K key = codec.exactKey(stored);
+        if (RememberingCodec.hasLostProperties(key)) {
+            throw CacheCodec.badRequest(
+                    "the stored " + NameFormat.of(stored) + " has a property that this application does not know",
+                    null);
+        }
+        return key;
     }
 
     @Override
