@@ -17,7 +17,7 @@ import java.util.Optional;
  * Delays and dead letters require cluster version 5.
  *
  * <p>Share one view among threads: it combines their concurrent calls of {@code send}, {@code receive} and
- * {@code acknowledge} into fewer requests. See {@link CollectionView} for errors and thread-safety.
+ * {@code acknowledge} into fewer requests, which can add 5 % to the timeout of a call. See {@link CollectionView} for errors and thread-safety.
  *
  * @param <E> the type of the message bodies
  */

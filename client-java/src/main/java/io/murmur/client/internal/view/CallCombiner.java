@@ -25,57 +25,85 @@ final class CallCombiner<C, R> {
     /** Maximum size of a batch of several calls. */
     private static final int MAX_BYTES = 256 << 10;
 
+    private final LastRequest lastRequest;
     private final Function<List<C>, List<R>> sender;
-    private final Duration maxWait;
 
-    /** The newest batch, which accepts further calls if it is open. */
-    private @Nullable Batch newest;
+    /** The batch that accepts further calls, if any. */
+    private @Nullable Batch open;
 
-    /** Creates a combiner. {@code sender} runs one request for some calls, and returns their results in order. */
-    CallCombiner(Function<List<C>, List<R>> sender) {
-        this(sender, Duration.ofMillis(10));
+    /**
+     * The latest request of the combiners of one key. It ends when all its callers have their results. Otherwise the
+     * first caller to return would send its next call alone, and the others would wait for that request too.
+     */
+    static final class LastRequest {
+        private final Duration maxWait;
+        private volatile CountDownLatch callers = new CountDownLatch(0);
+
+        /** Sets how long a batch waits for the latest request, which may have stalled. */
+        LastRequest(Duration maxWait) {
+            this.maxWait = maxWait;
+        }
+
+        CountDownLatch start(int callerCount) {
+            CountDownLatch started = new CountDownLatch(callerCount);
+            callers = started;
+            return started;
+        }
+
+        void awaitEnd() {
+            try {
+                var unused = callers.await(maxWait.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
-    /** Sets the longest wait for the previous request. It keeps a stalled one from delaying the timeouts of others. */
-    CallCombiner(Function<List<C>, List<R>> sender, Duration maxWait) {
+    /** Creates a combiner. {@code sender} runs one request for some calls, and returns their results in order. */
+    CallCombiner(LastRequest lastRequest, Function<List<C>, List<R>> sender) {
+        this.lastRequest = lastRequest;
         this.sender = sender;
-        this.maxWait = maxWait;
     }
 
     /** Runs a call that adds the given numbers of elements and bytes to a request, and waits for its result. */
     R call(C arguments, int elements, long bytes) {
-        Batch previous;
         Batch batch;
         int index;
         synchronized (this) {
-            previous = newest;
-            batch = previous != null && previous.accepts(elements, bytes) ? previous : new Batch();
+            batch = open != null && open.accepts(elements, bytes) ? open : new Batch();
             index = batch.add(arguments, elements, bytes);
-            newest = batch;
+            open = batch;
         }
         if (index == 0) {
-            if (previous != null) {
-                previous.awaitBriefly();
-            }
+            lastRequest.awaitEnd();
+            close(batch);
             batch.send();
         }
         return batch.resultOf(index);
     }
 
+    private synchronized void close(Batch batch) {
+        if (batch.equals(open)) {
+            open = null;
+        }
+    }
+
+    /**
+     * The outcome of a request.
+     *
+     * @param callers counts the callers that have yet to take their results
+     */
+    private record Outcome<R>(List<R> results, @Nullable Throwable failure, CountDownLatch callers) {}
+
     /** The calls of one request. The combiner's lock guards them until the batch is closed. */
     private final class Batch {
         private final List<C> calls = new ArrayList<>();
-        private final CountDownLatch done = new CountDownLatch(1);
-
-        /** The results or the failure. */
-        private final CompletableFuture<List<R>> outcome = new CompletableFuture<>();
-
-        private boolean isOpen = true;
+        private final CompletableFuture<Outcome<R>> outcome = new CompletableFuture<>();
         private int elementCount;
         private long byteCount;
 
         boolean accepts(int elements, long bytes) {
-            return isOpen && elementCount + elements <= ViewOperation.MAX_ELEMENTS && byteCount + bytes <= MAX_BYTES;
+            return elementCount + elements <= ViewOperation.MAX_ELEMENTS && byteCount + bytes <= MAX_BYTES;
         }
 
         int add(C arguments, int elements, long bytes) {
@@ -85,36 +113,22 @@ final class CallCombiner<C, R> {
             return calls.size() - 1;
         }
 
-        void awaitBriefly() {
-            try {
-                var unused = done.await(maxWait.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-
         void send() {
-            synchronized (CallCombiner.this) {
-                isOpen = false;
-            }
+            CountDownLatch callers = lastRequest.start(calls.size());
             try {
-                outcome.complete(sender.apply(calls));
+                outcome.complete(new Outcome<>(sender.apply(calls), null, callers));
             } catch (RuntimeException | Error e) {
-                outcome.completeExceptionally(e);
-            }
-            done.countDown();
-            synchronized (CallCombiner.this) {
-                if (this.equals(newest)) {
-                    newest = null;
-                }
+                outcome.complete(new Outcome<>(List.of(), e, callers));
             }
         }
 
         /** Sends the call again on its own if the batch was invalid, because another call may be the cause. */
         R resultOf(int index) {
-            Throwable failure = outcome.handle((results, thrown) -> thrown).join();
+            Outcome<R> done = outcome.join();
+            done.callers().countDown();
+            Throwable failure = done.failure();
             if (failure == null) {
-                return outcome.join().get(index);
+                return done.results().get(index);
             }
             if (calls.size() > 1
                     && failure instanceof InvalidRequestException invalid

@@ -4,6 +4,7 @@ import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -12,18 +13,25 @@ import java.util.Optional;
 /** Sends, receives and acknowledges the messages of one queue view, and combines concurrent calls. Thread-safe. */
 final class QueueRequests {
 
+    /** A call waits for the previous request for at most this fraction of its timeout. */
+    private static final int MAX_WAIT_DIVISOR = 20;
+
     private final ViewRequests requests;
     private final long visibilityMillis;
-    private final CallCombiner<List<ViewElement>, List<ViewElement>> sends = new CallCombiner<>(this::sendTogether);
-    private final CallCombiner<List<ViewElement>, Integer> delayedSends = new CallCombiner<>(this::sendDelayedTogether);
-    private final CallCombiner<Integer, Optional<List<ViewElement>>> receives =
-            new CallCombiner<>(this::receiveTogether);
-    private final CallCombiner<List<ViewElement>, Integer> acknowledgements =
-            new CallCombiner<>(this::acknowledgeTogether);
+    private final CallCombiner<List<ViewElement>, List<ViewElement>> sends;
+    private final CallCombiner<List<ViewElement>, Integer> delayedSends;
+    private final CallCombiner<Integer, Optional<List<ViewElement>>> receives;
+    private final CallCombiner<List<ViewElement>, Integer> acknowledgements;
 
     QueueRequests(ViewRequests requests, long visibilityMillis) {
         this.requests = requests;
         this.visibilityMillis = visibilityMillis;
+        CallCombiner.LastRequest last =
+                new CallCombiner.LastRequest(Duration.ofNanos(requests.timeout().toNanos() / MAX_WAIT_DIVISOR));
+        this.sends = new CallCombiner<>(last, this::sendTogether);
+        this.delayedSends = new CallCombiner<>(last, this::sendDelayedTogether);
+        this.receives = new CallCombiner<>(last, this::receiveTogether);
+        this.acknowledgements = new CallCombiner<>(last, this::acknowledgeTogether);
     }
 
     /** Sends messages, and returns their ids. */

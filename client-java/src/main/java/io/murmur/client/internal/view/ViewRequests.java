@@ -135,6 +135,10 @@ public final class ViewRequests {
         return key;
     }
 
+    Duration timeout() {
+        return requests.timeout(readOptions);
+    }
+
     private long nowNanos() {
         return requests.clock().monotonicNanos();
     }
@@ -286,7 +290,7 @@ public final class ViewRequests {
 
     /** Waits briefly, and returns whether there may be an element. Does not notify the request observer. */
     private boolean await(Opcode type, long maxWaitMillis, long[] otherParameters) throws InterruptedException {
-        long timeoutMillis = requests.timeout(readOptions).toMillis();
+        long timeoutMillis = timeout().toMillis();
         // An attempt counts as late after a third of the timeout.
         long waitMillis = Math.min(Math.min(maxWaitMillis, ViewOperation.MAX_WAIT_MILLIS), timeoutMillis / 6);
         Consistency level =

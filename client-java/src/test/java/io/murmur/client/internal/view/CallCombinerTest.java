@@ -7,6 +7,7 @@ import io.murmur.client.ConnectionException;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.internal.view.CallCombiner.LastRequest;
 import io.murmur.protocol.ViewOperation;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,8 @@ class CallCombinerTest {
 
     private final List<List<String>> requests = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Boolean> firstReply = new CompletableFuture<>();
-    private CallCombiner<String, String> combiner = new CallCombiner<>(this::send, Duration.ofHours(1));
+    private CallCombiner<String, String> combiner =
+            new CallCombiner<>(new LastRequest(Duration.ofHours(1)), this::send);
 
     private List<String> send(List<String> calls) {
         requests.add(List.copyOf(calls));
@@ -54,7 +56,7 @@ class CallCombinerTest {
         firstReply.complete(true);
 
         assertThat(results).map(Future::get).containsExactly("first!", "a!", "b!", "c!");
-        assertThat(requests).containsExactly(List.of("first"), List.of("a", "b"), List.of("c"));
+        assertThat(requests).containsExactlyInAnyOrder(List.of("first"), List.of("a", "b"), List.of("c"));
     }
 
     @Test
@@ -78,7 +80,7 @@ class CallCombinerTest {
 
     @Test
     void stalledRequestDoesNotBlockLaterCalls() {
-        combiner = new CallCombiner<>(this::send, Duration.ofMillis(1));
+        combiner = new CallCombiner<>(new LastRequest(Duration.ofMillis(1)), this::send);
         Future<String> stalled = start("first", 1);
 
         assertThat(combiner.call("later", 1, 1)).isEqualTo("later!");

@@ -104,25 +104,25 @@ class QueueOperationsTest {
 
     @Test
     void waitingMessagesDoNotSlowDownReceive() {
-        assertReceiveReadsFewPages(1, 4000);
+        assertReceiveReadsFewPages(10_000, 3000);
     }
 
     @Test
     @Tag("soak")
-    void aMillionWaitingMessagesDoNotSlowDownReceive() {
-        assertReceiveReadsFewPages(100, 10_000);
+    void aMillionDelayedMessagesDoNotSlowDownReceive() {
+        assertReceiveReadsFewPages(1_000_000, 10_000);
     }
 
-    /** Each round adds {@code count} delayed messages, and half as many delayed retries and extended deliveries. */
-    private void assertReceiveReadsFewPages(int rounds, int count) {
-        for (int round = 0; round < rounds; round++) {
-            send(Opcode.QUEUE_SEND_DELAYED, count, DAY - round);
-            send(Opcode.QUEUE_SEND, count, 0);
-            List<ViewElement> messages = receive(count);
-            assertThat(fetches).isLessThan(30);
-            run(Opcode.QUEUE_RELEASE_DELAYED, messages.subList(0, count / 2), DAY);
-            run(Opcode.QUEUE_EXTEND, messages.subList(count / 2, count));
+    /** Half of the delivered messages are released with a delay, and the others are extended. */
+    private void assertReceiveReadsFewPages(int delayed, int delivered) {
+        for (int sent = 0; sent < delayed; sent += 10_000) {
+            send(Opcode.QUEUE_SEND_DELAYED, 10_000, DAY);
         }
+        send(Opcode.QUEUE_SEND, delivered, 0);
+        List<ViewElement> messages = receive(delivered);
+        assertThat(fetches).isLessThan(30);
+        run(Opcode.QUEUE_RELEASE_DELAYED, messages.subList(0, delivered / 2), DAY);
+        run(Opcode.QUEUE_EXTEND, messages.subList(delivered / 2, delivered));
         send(Opcode.QUEUE_SEND, 1, 0);
         for (long elapsed : new long[] {0, VISIBILITY, DAY}) {
             nowMillis += elapsed;
