@@ -52,13 +52,7 @@ class BankFaultsTest {
                 Nodes nodes = Nodes.start("bank-faults", BASE_PORT, relays)) {
             startWorkers(nodes, false);
             for (int node = 0; node < Nodes.FOUNDERS; node++) {
-                awaitProgress();
-                nodes.whileKilled(node, this::awaitProgress);
-                awaitProgress();
-                nodes.whilePaused(node, this::awaitProgress);
-                awaitProgress();
-                relays.whileCutOff(node, this::awaitProgress);
-                nodes.awaitReady();
+                relays.duringEachFault(nodes, node, this::awaitProgress);
             }
             stopWorkersAndCheck(nodes);
         }

@@ -72,6 +72,17 @@ final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
         }
     }
 
+    /** Kills, freezes and cuts off a node, and runs an action before and during each of these faults. */
+    void duringEachFault(Nodes nodes, int node, Nodes.Action action) throws Exception {
+        action.run();
+        nodes.whileKilled(node, action);
+        action.run();
+        nodes.whilePaused(node, action);
+        action.run();
+        whileCutOff(node, action);
+        nodes.awaitReady();
+    }
+
     private void accept(ServerSocket listener, List<Integer> ends) {
         try {
             while (true) {
