@@ -46,10 +46,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -526,6 +529,42 @@ class CollectionViewsTest {
 
         assertThat(map.asMap()).isEqualTo(Map.of("field-0", "24", "field-1", "24"));
         assertThat(runs).hasValue(48);
+    }
+
+    @Test
+    @Tag("soak")
+    @Timeout(600)
+    @OwnCluster
+    void changesOfSeveralClientsAreAppliedOnceWhileANodeStops() throws Exception {
+        AtomicInteger started = new AtomicInteger();
+        CompletableFuture<Void> isBusy = new CompletableFuture<>();
+        Set<String> polled = ConcurrentHashMap.newKeySet();
+        try (MurmurClient second = CLUSTER.get().client();
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<?> stopped = threads.submit(() -> {
+                isBusy.get(5, TimeUnit.MINUTES);
+                CLUSTER.get().stop("c");
+                return null;
+            });
+            inParallel(32, thread -> {
+                Cache<String, String> own = (thread % 2 == 0 ? client : second).cache(cache.name(), TEXT, TEXT);
+                MapView<String, Long> counts =
+                        own.mapView("map", TEXT, Codec.decimal()).withOptions(PATIENT);
+                ListView<String> shared = own.listView("list", TEXT).withOptions(PATIENT);
+                for (int i = 0; i < 10; i++) {
+                    if (started.incrementAndGet() == 100) {
+                        isBusy.complete(null);
+                    }
+                    shared.addLast(thread + "-" + i);
+                    counts.merge("count", 1L, Long::sum);
+                    polled.add(shared.pollFirst().orElseThrow());
+                }
+            });
+            stopped.get();
+        }
+        assertThat(map.get("count")).contains("320");
+        assertThat(polled).hasSize(320);
+        assertThat(list).isEmpty();
     }
 
     private static void inParallel(int threadCount, IntConsumer task) throws Exception {

@@ -21,7 +21,7 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     /** Maximum number of messages that one operation can receive from a node of cluster version 4. */
     public static final int MAX_RECEIVED_IN_V4 = 100;
 
-    /** The longest wait of {@link Opcode#QUEUE_AWAIT}. */
+    /** The longest wait of a {@linkplain Opcode#isAwait long poll}. */
     public static final int MAX_WAIT_MILLIS = 1000;
 
     /** The result of an operation that asks for the TTL of an absent key or field. */
@@ -40,7 +40,7 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
         SORTED_SET,
         QUEUE,
         LIST,
-        /** Any view. The first parameter is the position of the {@link io.murmur.model.DataType} that the key must hold. */
+        /** Any view. The first parameter is the {@link io.murmur.model.DataType} that the key must hold. */
         ANY
     }
 

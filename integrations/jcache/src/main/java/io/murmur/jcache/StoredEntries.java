@@ -12,6 +12,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.jcache.KnownEntries.Difference;
 import io.murmur.jcache.KnownEntries.Stored;
 import io.murmur.model.Key;
+import io.murmur.model.NameFormat;
 import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.time.Instant;
@@ -142,19 +143,19 @@ final class StoredEntries<K, V> {
     EntrySnapshot<V> get(K key) {
         ReadResult<byte[]> read = call(() -> cache.read(key));
         return read.value()
-                .flatMap(bytes -> decoded(bytes).map(value -> new EntrySnapshot<>(bytes, value, read.expiresAt())))
+                .flatMap(bytes -> decoded(key, bytes).map(value -> new EntrySnapshot<>(bytes, value, read.expiresAt())))
                 .orElse(null);
     }
 
     /** Decodes a value. Returns empty if that fails, and leaves the value to other versions of the application. */
-    private Optional<V> decoded(byte[] bytes) {
+    private Optional<V> decoded(K key, byte[] bytes) {
         try {
             return Optional.of(values.decode(bytes));
         } catch (RuntimeException e) {
             if (hasWarned.compareAndSet(false, true)) {
                 LOG.warn(
-                        "the cache '{}' has values that cannot be decoded, and count as absent: {}",
-                        name,
+                        "cannot decode the value at {}; such values count as absent: {}",
+                        NameFormat.of(new Key(name, keys.encode(key))),
                         e.toString());
             }
             return Optional.empty();
@@ -164,7 +165,7 @@ final class StoredEntries<K, V> {
     /** Removes a key's value if it cannot be decoded, so that a write finds the key absent. */
     void removeIfUndecodable(K key) {
         call(() -> cache.get(key))
-                .filter(bytes -> decoded(bytes).isEmpty())
+                .filter(bytes -> decoded(key, bytes).isEmpty())
                 .ifPresent(bytes -> call(() -> cache.compareAndDelete(key, bytes)));
     }
 
@@ -173,7 +174,7 @@ final class StoredEntries<K, V> {
         Map<K, EntrySnapshot<V>> found = new HashMap<>();
         BatchResult<K, byte[]> batch = call(() -> cache.getAll(requestedKeys));
         batch.succeeded()
-                .forEach((key, bytes) -> decoded(bytes)
+                .forEach((key, bytes) -> decoded(key, bytes)
                         .ifPresent(value -> found.put(key, new EntrySnapshot<>(bytes, value, Optional.empty()))));
         // Retries each failed key, and throws if it fails again.
         for (K key : batch.failed().keySet()) {

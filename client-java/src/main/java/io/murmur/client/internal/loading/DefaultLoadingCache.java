@@ -107,7 +107,8 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
                 if (read == null || (singleLoader == null && cache.refresher().isStale(read))) {
                     continue;
                 }
-                Found<V> found = Objects.requireNonNull(before.get(key.key())).revalidated(read, cache.store()::decode);
+                Found<V> found = Objects.requireNonNull(before.get(key.key()))
+                        .revalidated(read, entry -> cache.store().decode(key.bytes(), entry));
                 if (singleLoader == null && read.value().isEmpty()) {
                     now.put(key.key(), Found.<V>nothing().readAs(read));
                 } else if (found != null) {

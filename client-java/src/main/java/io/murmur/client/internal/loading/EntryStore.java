@@ -13,6 +13,7 @@ import io.murmur.client.internal.cache.InternalCache;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.near.NearCacheSource.Found;
 import io.murmur.client.internal.options.DefaultLoadingOptions;
+import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.TypedValue;
 import java.time.Duration;
 import java.time.Instant;
@@ -161,7 +162,7 @@ final class EntryStore<V> {
 
     /** Decodes an entry. Returns null for no entry, a lease or an undecodable value. */
     @Nullable
-    Found<V> decode(@Nullable TypedValue entry) {
+    Found<V> decode(byte[] key, @Nullable TypedValue entry) {
         if (entry == null) {
             return null;
         }
@@ -174,7 +175,9 @@ final class EntryStore<V> {
             long now = nowNanos();
             if (now - nextWarningNanos >= 0) {
                 nextWarningNanos = now + WARNING_PAUSE_NANOS;
-                LOG.warn("cannot decode a value of cache '{}', so it is a miss: {}", entries.name(), e.toString());
+                LOG.warn(
+                        "{}; it counts as a miss",
+                        DataErrors.describe(entries.codec().key(key), "a value of " + entry.length() + " bytes", e));
             }
             return null;
         }

@@ -227,7 +227,7 @@ final class LeasedLoad<K, V> {
 
         /** Handles the entry found by a request that was sent after {@code tick}. */
         private void observe(@Nullable TypedValue entry, long tick) {
-            Found<V> found = store.decode(entry);
+            Found<V> found = store.decode(key.bytes(), entry);
             if (found != null) {
                 finish(found, tick);
             } else if (entry != null && entry.kind() == TypedValue.Kind.LOAD_LEASE) {

@@ -146,7 +146,7 @@ final class ReadThrough<K, V> {
             stats.recordLookup(false);
             return read.value().isEmpty() ? Found.<V>nothing().readAs(read) : Found.nothing();
         }
-        Found<V> found = store.decode(read.value().orElse(null));
+        Found<V> found = store.decode(key.bytes(), read.value().orElse(null));
         stats.recordLookup(found != null);
         if (found != null && loader != null) {
             refresher.refreshIfDue(key, read, loader);

@@ -20,10 +20,15 @@ public final class DataErrors {
      * @param subject the data within the key, such as "the value"
      */
     public static InvalidRequestException undecodable(Key key, String subject, RuntimeException cause) {
+        return withCause(
+                new InvalidRequestException("bad request: " + describe(key, subject, cause), Effect.NONE), cause);
+    }
+
+    /** Returns the text of {@link #undecodable}, for a log. */
+    public static String describe(Key key, String subject, RuntimeException cause) {
         String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        String message = "bad request: cannot decode " + subject + " at " + NameFormat.of(key) + ": "
+        return "cannot decode " + subject + " at " + NameFormat.of(key) + ": "
                 + (reason.length() > MAX_REASON_CHARS ? reason.substring(0, MAX_REASON_CHARS) + "..." : reason);
-        return withCause(new InvalidRequestException(message, Effect.NONE), cause);
     }
 
     /** Adds the key to a node's rejection of a request. */

@@ -204,8 +204,7 @@ public final class ViewRequests {
                         List.of(key, ByteBuffer.wrap(field)),
                         requests,
                         writeOptions,
-                        readOptions -> CompletableFuture.supplyAsync(
-                                        () -> attempt.apply(withOptions(readOptions)), caller)
+                        serial -> CompletableFuture.supplyAsync(() -> attempt.apply(withOptions(serial)), caller)
                                 .thenApply(update -> new ComputeQueue.Update<>(
                                         update.result(),
                                         options -> CompletableFuture.supplyAsync(

@@ -66,7 +66,7 @@ public final class CommitCoordinator {
                         executor::unpin));
     }
 
-    /** Runs a view's {@linkplain io.murmur.protocol.ViewOperation.Opcode#isCombination combination of sets}, like a commit of one step. */
+    /** Runs a view's union, intersection or difference of sets, like a commit of one step. */
     public void combineSets(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
         Failure rejection = CombinationTask.rejection(request, settings);
         if (rejection != null) {

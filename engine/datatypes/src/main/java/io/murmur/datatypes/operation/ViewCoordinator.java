@@ -173,8 +173,8 @@ public final class ViewCoordinator {
     }
 
     /**
-     * The long poll of a client that waits for a message or a list element. The client must then request the message itself, so a dead
-     * client never receives one. Each message ends one poll.
+     * The long poll of a client that waits for a message or a list element. The client must then request the message
+     * itself, so a dead client never receives one. Each message ends one poll.
      */
     private final class MessagePoll {
         private final ClientRequest.View request;
