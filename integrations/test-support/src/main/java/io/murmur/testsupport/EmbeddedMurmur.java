@@ -60,7 +60,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         checkJavaVersion(Runtime.version().feature());
         try {
             Path folder = Files.createTempDirectory("murmur");
-            int port = FreePorts.reserve();
+            int port = settings.containsKey("port") ? Integer.parseInt(settings.get("port")) : FreePorts.reserve();
             Node node = Node.start(
                     ConfigurationReader.read(null, Map.of(), flags(folder, port, settings)), (reason, cause) -> {
                         throw new IllegalStateException(reason, cause);
