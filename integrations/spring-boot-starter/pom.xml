@@ -13,10 +13,11 @@
 
   <artifactId>murmur-spring-boot-starter</artifactId>
   <name>${project.artifactId}</name>
-  <description>Spring's cache abstraction, for Spring Boot 4 and 3.5</description>
+  <description>Spring's cache abstraction and HTTP sessions, for Spring Boot 4 and 3.5</description>
 
   <properties>
     <doclint.skip>false</doclint.skip>
+    <documentation.phase>install</documentation.phase>
     <!-- Applications may use Java 17. Nodes and tests need Java 21. -->
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.testRelease>21</maven.compiler.testRelease>
@@ -75,6 +76,11 @@
       <artifactId>jakarta.servlet-api</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- The health indicator APIs of Spring Boot 4 and 3. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -110,7 +116,12 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.security</groupId>
-      <artifactId>spring-security-core</artifactId>
+      <artifactId>spring-security-config</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-web</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -134,8 +145,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-core</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-reactor-netty</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-session</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -392,10 +392,10 @@ public class MurmurProperties {
     /** The settings for Spring Session. */
     public static class Sessions {
 
-        /** Whether to store HTTP sessions in Murmur if Spring Session is present. */
+        /** Whether to store servlet or WebFlux sessions in Murmur if Spring Session is present. */
         private boolean enabled = true;
 
-        /** Cache for the sessions. Applications that use the same cache share their logins. */
+        /** Cache for the sessions and their index by user. Applications that use the same cache share their logins. */
         private String cache = "spring-sessions";
 
         /** Format of session attributes: java, json or the name of a Codec bean. */

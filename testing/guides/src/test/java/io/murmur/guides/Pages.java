@@ -175,6 +175,7 @@ public final class Pages {
         public record Product(long id, String name) {}
 
         public final long id = 1;
+        public final String user = "ada";
         public final HttpSession session = new MockHttpSession();
         public final JdbcClient database = JdbcClient.create(
                 new DriverManagerDataSource("jdbc:h2:mem:;INIT=create table product as select 1 id, 'tea' name"));

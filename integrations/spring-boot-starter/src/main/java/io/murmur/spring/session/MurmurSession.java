@@ -3,89 +3,107 @@ package io.murmur.spring.session;
 import io.murmur.client.Codec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.session.Session;
-import org.springframework.session.SessionIdGenerator;
 
 /**
- * One request's view of a session. It decodes attributes on first use, and records changes so that they can be merged
- * with those of concurrent requests. Not thread-safe.
+ * One request's view of a session. It records changes so that they can be merged with those of concurrent requests. Not
+ * thread-safe, but an asynchronous save may complete on another thread while the session is in use.
  */
 final class MurmurSession implements Session {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MurmurSession.class);
-
-    private final SessionCache cache;
-    private final Codec<Object> codec;
-    private final SessionIdGenerator ids;
-
-    /** The attributes that were read or set. A removed or unreadable attribute is empty. */
-    private final Map<String, Optional<Object>> values = new HashMap<>();
-
-    private final Set<String> unsavedNames = new HashSet<>();
+    private final SessionStore store;
+    private final SessionAttributes attributes;
 
     /** The state that was loaded, plus the changes that this view has saved. */
-    private StoredSession saved;
+    private volatile StoredSession saved;
 
+    /** The id under which the session is stored; null if it is new. */
+    private volatile @Nullable String storedId;
+
+    private CompletableFuture<?> lastSave = CompletableFuture.completedFuture(null);
+    private Map<String, Optional<byte[]>> lastChanges = Map.of();
     private String id;
-    private boolean isNew;
     private Instant accessed;
     private Duration timeout;
 
     /** Creates a view of a stored session, or of a new one if {@code id} is null. */
-    MurmurSession(
-            SessionCache cache, Codec<Object> codec, SessionIdGenerator ids, @Nullable String id, StoredSession state) {
-        this.cache = cache;
-        this.codec = codec;
-        this.ids = ids;
-        this.id = id == null ? ids.generate() : id;
-        this.isNew = id == null;
+    MurmurSession(SessionStore store, Codec<Object> codec, @Nullable String id, StoredSession state) {
+        this.store = store;
+        this.attributes = new SessionAttributes(codec);
+        this.id = id == null ? store.newId() : id;
+        this.storedId = id;
         this.saved = state;
         this.accessed = state.accessed();
         this.timeout = state.timeout();
     }
 
-    void save() {
-        Map<String, Optional<byte[]>> changes = new HashMap<>();
-        for (String name : unsavedNames) {
-            Optional<byte[]> bytes = value(name).map(codec::encode);
-            // Spring sets session-scoped beans again after every request that uses them.
-            if (!Arrays.equals(bytes.orElse(null), saved.attributes().get(name))) {
-                changes.put(name, bytes);
-            }
+    /** Returns the argument, or throws an {@link IllegalArgumentException} if it is another kind of session. */
+    static MurmurSession from(Session session) {
+        if (session instanceof MurmurSession own) {
+            return own;
         }
-        boolean needsTouch = accessed.isAfter(saved.accessed().plus(StoredSession.accessResolution(timeout)));
-        if (isNew || needsTouch || !changes.isEmpty() || !timeout.equals(saved.timeout())) {
-            StoredSession updated = merge(saved, changes);
-            if (isNew) {
-                cache.insert(id, updated);
-            } else {
-                cache.update(id, saved, current -> merge(current, changes));
-            }
-            saved = updated;
-            isNew = false;
-        }
-        unsavedNames.clear();
+        throw new IllegalArgumentException(
+                "cannot save a " + session.getClass().getName() + "; use createSession or findById");
     }
 
-    private StoredSession merge(StoredSession current, Map<String, Optional<byte[]>> changes) {
-        Map<String, byte[]> attributes = new HashMap<>(current.attributes());
-        changes.forEach((name, value) ->
-                value.ifPresentOrElse(bytes -> attributes.put(name, bytes), () -> attributes.remove(name)));
-        return new StoredSession(
-                current.created(),
-                isNew || accessed.isAfter(current.accessed()) ? accessed : current.accessed(),
-                timeout.equals(saved.timeout()) ? current.timeout() : timeout,
-                attributes);
+    /** Saves the changes so far, after the previous save has ended. */
+    CompletableFuture<?> save() {
+        String newId = id;
+        Instant newAccessed = accessed;
+        Duration newTimeout = timeout;
+        // A save in flight may store a value that the application has reverted since.
+        Map<String, Optional<byte[]>> changes = new HashMap<>(lastSave.isDone() ? Map.of() : lastChanges);
+        changes.putAll(attributes.changes(saved.withAttributes(changes).attributes()));
+        lastChanges = changes;
+        lastSave = lastSave.exceptionally(failure -> null)
+                .thenCompose(previous -> moveTo(newId))
+                .thenCompose(moved -> write(newId, newAccessed, newTimeout, changes));
+        return lastSave;
+    }
+
+    private CompletableFuture<?> moveTo(String newId) {
+        String oldId = storedId;
+        if (oldId == null || oldId.equals(newId)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return store.move(oldId, newId, saved).thenAccept(stored -> remember(newId, saved, stored));
+    }
+
+    private CompletableFuture<?> write(
+            String newId, Instant newAccessed, Duration newTimeout, Map<String, Optional<byte[]>> changes) {
+        StoredSession before = saved;
+        boolean isNew = storedId == null;
+        boolean hasNewTimeout = !newTimeout.equals(before.timeout());
+        boolean needsTouch = newAccessed.isAfter(before.accessed().plus(StoredSession.accessResolution(newTimeout)));
+        if (!isNew && !needsTouch && !hasNewTimeout && changes.isEmpty() && !store.lacksIndexEntry(newId, before)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        UnaryOperator<StoredSession> merge = current -> new StoredSession(
+                        current.created(),
+                        isNew || newAccessed.isAfter(current.accessed()) ? newAccessed : current.accessed(),
+                        hasNewTimeout ? newTimeout : current.timeout(),
+                        current.attributes())
+                .withAttributes(changes);
+        StoredSession after = merge.apply(before);
+        return (isNew ? store.insert(newId, after) : store.update(newId, before, merge))
+                .thenAccept(stored -> remember(newId, after, stored));
+    }
+
+    private void remember(String newId, StoredSession state, Optional<StoredSession> stored) {
+        saved = state.withIndexEntry(stored.flatMap(StoredSession::indexEntry));
+        storedId = newId;
+    }
+
+    boolean hasUnreadableLogin() {
+        return attributes.hasUnreadableLogin(saved.attributes());
     }
 
     @Override
@@ -93,12 +111,15 @@ final class MurmurSession implements Session {
         return id;
     }
 
-    /** Moves the session immediately. Otherwise the old id would stay valid if the request then invalidated it. */
+    /**
+     * Moves a servlet session immediately. Otherwise the old id would stay valid if the request then invalidated it.
+     * WebFlux saves the session as part of the change, and must not block here.
+     */
     @Override
     public String changeSessionId() {
-        String newId = ids.generate();
-        if (!isNew) {
-            cache.delete(id).ifPresent(current -> cache.insert(newId, current));
+        String newId = store.newId();
+        if (store.isBlocking()) {
+            SessionCache.await(moveTo(newId));
         }
         id = newId;
         return id;
@@ -107,39 +128,22 @@ final class MurmurSession implements Session {
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <T> @Nullable T getAttribute(String name) {
-        return (T) value(name).orElse(null);
-    }
-
-    private Optional<Object> value(String name) {
-        return values.computeIfAbsent(name, this::decode);
-    }
-
-    private Optional<Object> decode(String name) {
-        try {
-            return Optional.ofNullable(saved.attributes().get(name)).map(codec::decode);
-        } catch (RuntimeException | LinkageError e) {
-            LOG.warn("cannot decode the session attribute '{}', so it is treated as absent: {}", name, e.toString());
-            return Optional.empty();
-        }
+        return (T) attributes.get(name, saved.attributes()).orElse(null);
     }
 
     @Override
     public Set<String> getAttributeNames() {
-        Set<String> names = new HashSet<>(saved.attributes().keySet());
-        names.addAll(unsavedNames);
-        names.removeIf(name -> value(name).isEmpty());
-        return names;
+        return attributes.names(saved.attributes());
     }
 
     @Override
     public void setAttribute(String name, @Nullable Object value) {
-        values.put(Objects.requireNonNull(name, "name"), Optional.ofNullable(value));
-        unsavedNames.add(name);
+        attributes.set(name, value);
     }
 
     @Override
     public void removeAttribute(String name) {
-        setAttribute(name, null);
+        attributes.set(name, null);
     }
 
     @Override
@@ -169,7 +173,6 @@ final class MurmurSession implements Session {
 
     @Override
     public boolean isExpired() {
-        Instant expiry = accessed.plus(timeout).plus(StoredSession.accessResolution(timeout));
-        return timeout.isZero() || (!timeout.isNegative() && Instant.now().isAfter(expiry));
+        return timeout.isZero() || store.now().toEpochMilli() > StoredSession.expiresAtMillis(accessed, timeout);
     }
 }

@@ -8,11 +8,9 @@ import jakarta.servlet.DispatcherType;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -20,14 +18,12 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.boot.web.servlet.DelegatingFilterProxyRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
-import org.springframework.session.MapSession;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
@@ -61,25 +57,6 @@ import org.springframework.session.web.http.SessionRepositoryFilter;
 @ConditionalOnMissingBean(SessionRepository.class)
 @EnableSpringHttpSession
 public class MurmurSessionAutoConfiguration {
-
-    /** The types that Spring stores in sessions for logins, flash attributes and session-scoped beans. */
-    private static final List<String> FRAMEWORK_TYPES = List.of(
-            "org.springframework.security",
-            "org.springframework.web",
-            "org.springframework.http",
-            "org.springframework.util",
-            "org.springframework.validation",
-            "org.springframework.context.support.DefaultMessageSourceResolvable",
-            "org.springframework.beans.factory.support.DisposableBeanAdapter",
-            "org.springframework.beans.factory.annotation.InitDestroyAnnotationBeanPostProcessor",
-            "org.springframework.context.annotation.CommonAnnotationBeanPostProcessor",
-            "com.nimbusds",
-            "jakarta.annotation",
-            "javax.annotation",
-            "java.net.URL",
-            "java.security.cert");
-
-    record TimeoutSettings(@DurationUnit(ChronoUnit.SECONDS) Duration timeout) {}
 
     record FilterSettings(
             @Nullable Integer filterOrder,
@@ -117,20 +94,9 @@ public class MurmurSessionAutoConfiguration {
         return new MurmurSessionRepository(
                 client,
                 properties.getSession().getCache(),
-                timeout(),
-                serializers
-                        .allowing(FRAMEWORK_TYPES)
-                        .get(properties.getSession().getSerializer()),
+                SessionSettings.timeout(binder, "server.servlet.session"),
+                SessionSettings.codec(properties, serializers),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance));
-    }
-
-    private Duration timeout() {
-        return Stream.of("spring.session", "server.servlet.session")
-                .map(prefix -> binder.bind(prefix, TimeoutSettings.class))
-                .filter(BindResult::isBound)
-                .map(settings -> settings.get().timeout())
-                .findFirst()
-                .orElse(MapSession.DEFAULT_MAX_INACTIVE_INTERVAL);
     }
 
     @Bean

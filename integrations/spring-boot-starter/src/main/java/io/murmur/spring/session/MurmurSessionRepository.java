@@ -2,29 +2,24 @@ package io.murmur.spring.session;
 
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
-import org.springframework.session.SessionRepository;
 
 /**
- * A Spring Session repository that stores each session as one cache entry with a TTL. The repository is thread-safe;
- * its sessions are not.
+ * A Spring Session repository that stores each session as one cache entry with a TTL, and finds sessions by id or by
+ * user. The repository is thread-safe; its sessions are not.
  *
  * <p>All methods except {@link #createSession} block, as does {@link Session#changeSessionId}. They throw a
  * {@link io.murmur.client.MurmurException} if a majority of the session's replicas is unavailable.
  */
-public final class MurmurSessionRepository implements SessionRepository<Session> {
+public final class MurmurSessionRepository implements FindByIndexNameSessionRepository<Session> {
 
-    private final SessionCache cache;
-    private final Duration timeout;
-    private final Codec<Object> codec;
-    private final SessionIdGenerator ids;
+    private final SessionStore store;
 
     /**
      * Creates a repository. If the cache is missing, it is created without eviction, now or once the cluster is
@@ -39,18 +34,17 @@ public final class MurmurSessionRepository implements SessionRepository<Session>
      */
     public MurmurSessionRepository(
             MurmurClient client, String cacheName, Duration timeout, Codec<Object> codec, SessionIdGenerator ids) {
-        // Servlet containers take zero to mean no limit, whereas a Spring session would expire immediately.
-        this.timeout = timeout.isZero() ? Duration.ofSeconds(-1) : timeout;
-        this.codec = Objects.requireNonNull(codec, "codec");
-        this.ids = Objects.requireNonNull(ids, "ids");
-        this.cache = new SessionCache(client, cacheName);
+        this(new SessionStore(new SessionCache(client, cacheName, null), timeout, codec, ids, Clock.systemUTC()));
+    }
+
+    MurmurSessionRepository(SessionStore store) {
+        this.store = store;
     }
 
     /** Returns a new session, which is not stored until it is saved. */
     @Override
     public Session createSession() {
-        Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        return new MurmurSession(cache, codec, ids, null, new StoredSession(now, now, timeout, Map.of()));
+        return store.create();
     }
 
     /**
@@ -63,25 +57,32 @@ public final class MurmurSessionRepository implements SessionRepository<Session>
      */
     @Override
     public void save(Session session) {
-        if (!(session instanceof MurmurSession own)) {
-            throw new IllegalArgumentException(
-                    "cannot save a " + session.getClass().getName() + "; use createSession or findById");
-        }
-        own.save();
+        SessionCache.await(MurmurSession.from(session).save());
     }
 
     /** Returns a session, or null if it is absent, expired or malformed. The id may be untrusted input. */
     @Override
     public @Nullable Session findById(String id) {
-        return cache.get(id)
-                .map(state -> new MurmurSession(cache, codec, ids, id, state))
-                .filter(session -> !session.isExpired())
-                .orElse(null);
+        return SessionCache.await(store.find(id)).orElse(null);
+    }
+
+    /**
+     * Returns the unexpired sessions of a user, by id. The user of a session is its attribute
+     * {@link #PRINCIPAL_NAME_INDEX_NAME}, or else the name in Spring Security's context. The result has every session
+     * that keeps its id and user during the call. A session that release 0.2.0-rc.1 has stored is found once this
+     * release has saved it.
+     *
+     * @param indexName {@link #PRINCIPAL_NAME_INDEX_NAME}; any other index is empty
+     * @param indexValue the user name, which is case-sensitive
+     */
+    @Override
+    public Map<String, Session> findByIndexNameAndIndexValue(String indexName, String indexValue) {
+        return SessionCache.await(store.findByIndex(indexName, indexValue));
     }
 
     /** Deletes a session, if it exists. Requests that are still using the session cannot restore it. */
     @Override
     public void deleteById(String id) {
-        cache.delete(id);
+        SessionCache.await(store.delete(id));
     }
 }

@@ -1,45 +1,50 @@
 package io.murmur.spring.session;
 
+import io.murmur.client.AsyncCache;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
-import io.murmur.client.ConditionalResult;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes sessions in a cache, and creates the cache whenever it is missing. Thread-safe. */
+/**
+ * Sends requests to the cache of the sessions, and creates the cache whenever it is missing. Thread-safe.
+ *
+ * <p>Without {@link AsyncExecutors}, each method blocks and returns a completed future, so that a whole chain of
+ * futures runs on the caller's thread. In neither case does a callback run on the client's event loop.
+ */
 final class SessionCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(SessionCache.class);
-    private static final int MAX_ID_LENGTH = 1024;
 
-    /** Prevents a forged cookie from addressing any other entry of the cache. */
-    private static final String KEY_PREFIX = "session:";
-
-    /** Requests at this level are ordered with the client's compare-and-set, whatever the cache's defaults are. */
-    private final ConsistencyLevel level;
+    /**
+     * The threads of a cache whose methods do not block.
+     *
+     * @param callbacks completes the futures of asynchronous requests
+     * @param blocking runs the requests that the client offers only as blocking methods
+     */
+    record AsyncExecutors(Executor callbacks, Executor blocking) {}
 
     private final MurmurClient client;
-    private final String name;
     private final Cache<String, byte[]> cache;
+    private final @Nullable AsyncExecutors executors;
 
-    SessionCache(MurmurClient client, String name) {
+    SessionCache(MurmurClient client, String name, @Nullable AsyncExecutors executors) {
         this.client = client;
-        this.name = name;
-        this.level = client.serialConsistency().equals(ConsistencyLevel.LOCAL_SERIAL)
-                ? ConsistencyLevel.LOCAL_QUORUM
-                : ConsistencyLevel.QUORUM;
         this.cache = client.cache(name, Codec.string(), Codec.bytes());
+        this.executors = executors;
         try {
             // While the cluster is down, this fails after the request timeout, whereas creation would take 30 s.
             Optional<CacheDescription> existing = client.describeCache(name);
@@ -56,62 +61,58 @@ final class SessionCache {
         }
     }
 
-    Optional<StoredSession> get(String id) {
-        return id.length() > MAX_ID_LENGTH
-                ? Optional.empty()
-                : request(() -> cache.get(KEY_PREFIX + id, level)).flatMap(StoredSession::decode);
-    }
-
-    /** Stores a session under an id that has never been used. */
-    void insert(String id, StoredSession session) {
-        request(() ->
-                cache.put(KEY_PREFIX + id, session.encode(), expiryOf(session).consistency(level)));
-    }
-
-    /**
-     * Atomically changes a session, unless it no longer exists.
-     *
-     * @param expected the state that the caller last saw, which saves a read if it is still current
-     */
-    void update(String id, StoredSession expected, UnaryOperator<StoredSession> change) {
-        Optional<StoredSession> current = Optional.of(expected);
-        while (current.isPresent()) {
-            byte[] before = current.get().encode();
-            StoredSession after = change.apply(current.get());
-            ConditionalResult<byte[]> result =
-                    request(() -> cache.compareAndSet(KEY_PREFIX + id, before, after.encode(), expiryOf(after)));
-            if (result.applied()) {
-                return;
-            }
-            current = result.currentValue().flatMap(StoredSession::decode);
-        }
-    }
-
-    /** Atomically deletes a session and returns its last state. */
-    Optional<StoredSession> delete(String id) {
-        return id.length() > MAX_ID_LENGTH
-                ? Optional.empty()
-                : request(() -> cache.getAndDelete(KEY_PREFIX + id)).flatMap(StoredSession::decode);
-    }
-
-    private static RequestOptions expiryOf(StoredSession session) {
-        Duration timeout = session.timeout();
-        return timeout.isNegative()
-                ? RequestOptions.defaults().noExpiry()
-                : RequestOptions.defaults().ttl(timeout.plus(StoredSession.accessResolution(timeout)));
-    }
-
-    private <T> T request(Supplier<T> request) {
+    /** Waits for a future, and throws its failure without a wrapper. */
+    static <T> T await(CompletableFuture<T> future) {
         try {
-            return request.get();
-        } catch (InvalidRequestException e) {
-            // The request had no effect. If a missing cache was not the cause, it fails again.
-            createCache();
-            return request.get();
+            return future.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
+    }
+
+    boolean isBlocking() {
+        return executors == null;
+    }
+
+    /** Returns the options that order a read or a put with atomic operations, whatever the cache's defaults are. */
+    RequestOptions quorum() {
+        return RequestOptions.defaults()
+                .consistency(
+                        client.serialConsistency().equals(ConsistencyLevel.LOCAL_SERIAL)
+                                ? ConsistencyLevel.LOCAL_QUORUM
+                                : ConsistencyLevel.QUORUM);
+    }
+
+    /** Sends one request, in the form that suits the repository. */
+    <T> CompletableFuture<T> call(
+            Function<Cache<String, byte[]>, T> blocking,
+            Function<AsyncCache<String, byte[]>, CompletableFuture<T>> async) {
+        if (executors == null) {
+            return callBlocking(blocking);
+        }
+        return async.apply(cache.async())
+                .whenCompleteAsync((result, failure) -> {}, executors.callbacks())
+                .exceptionallyCompose(failure -> failure.getCause() instanceof InvalidRequestException
+                        ? callBlocking(blocking)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Runs blocking requests on a thread that may block. They are repeated if the cluster rejects one as invalid. */
+    <T> CompletableFuture<T> callBlocking(Function<Cache<String, byte[]>, T> requests) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return requests.apply(cache);
+                    } catch (InvalidRequestException e) {
+                        // The request had no effect. If a missing cache was not the cause, it fails again.
+                        createCache();
+                        return requests.apply(cache);
+                    }
+                },
+                executors == null ? Runnable::run : executors.blocking());
     }
 
     private void createCache() {
-        client.createCacheIfAbsent(name, CacheOptions.defaults().noEviction());
+        client.createCacheIfAbsent(cache.name(), CacheOptions.defaults().noEviction());
     }
 }

@@ -21,6 +21,10 @@ import java.util.TreeMap;
  */
 record StoredSession(Instant created, Instant accessed, Duration timeout, Map<String, byte[]> attributes) {
 
+    /** Starts the names of attributes that are hidden from the application. Older releases keep them unchanged. */
+    static final String RESERVED_PREFIX = "io.murmur.session:";
+
+    private static final String INDEX_ENTRY = RESERVED_PREFIX + "index";
     private static final byte FORMAT = 1;
 
     /**
@@ -30,6 +34,33 @@ record StoredSession(Instant created, Instant accessed, Duration timeout, Map<St
     static Duration accessResolution(Duration timeout) {
         long maxMillis = 60_000;
         return Duration.ofMillis(timeout.isNegative() ? maxMillis : Math.min(maxMillis, timeout.toMillis() / 100 + 1));
+    }
+
+    long expiresAtMillis() {
+        return expiresAtMillis(accessed, timeout);
+    }
+
+    /** Returns when a session expires unless it is used again, or {@link Long#MAX_VALUE} if it never does. */
+    static long expiresAtMillis(Instant accessed, Duration timeout) {
+        return timeout.isNegative()
+                ? Long.MAX_VALUE
+                : accessed.plus(timeout).plus(accessResolution(timeout)).toEpochMilli();
+    }
+
+    /** Returns the entry that was last added to the {@link SessionIndex} for this session. */
+    Optional<IndexEntry> indexEntry() {
+        return Optional.ofNullable(attributes.get(INDEX_ENTRY)).flatMap(IndexEntry::decode);
+    }
+
+    StoredSession withIndexEntry(Optional<IndexEntry> entry) {
+        return withAttributes(Map.of(INDEX_ENTRY, entry.map(IndexEntry::encode)));
+    }
+
+    /** Returns a copy with changed attributes. An empty value removes its attribute. */
+    StoredSession withAttributes(Map<String, Optional<byte[]>> changes) {
+        Map<String, byte[]> changed = new HashMap<>(attributes);
+        changes.forEach((name, value) -> changed.compute(name, (ignored, before) -> value.orElse(null)));
+        return new StoredSession(created, accessed, timeout, changed);
     }
 
     /** Encodes the session. Equal sessions have equal bytes, as compare-and-set requires. */

@@ -1,4 +1,7 @@
-/** Stores the HTTP sessions of servlet applications in Murmur, through Spring Session. */
+/**
+ * Stores the HTTP sessions of servlet and WebFlux applications in Murmur, through Spring Session. Both repositories use
+ * {@code SessionStore}, so they can share a cache.
+ */
 @NullMarked
 package io.murmur.spring.session;
 
