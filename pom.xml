@@ -144,6 +144,8 @@
 
     <!-- The modules that applications compile against set this to false. -->
     <doclint.skip>true</doclint.skip>
+    <!-- When to build the JARs of sources and Javadoc. Those modules set this to install. -->
+    <documentation.phase>none</documentation.phase>
 
     <!-- A JUnit tag expression. By default only untagged tests run; CONTRIBUTING.md lists the tags. -->
     <groups>none()</groups>
@@ -802,6 +804,51 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>${documentation.phase}</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>${documentation.phase}</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- A default execution runs first in its phase. Its replacement runs after the two plugins above. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -866,13 +913,11 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
             <executions>
               <execution>
+                <!-- Sources and Javadoc are built for all modules, and before the signatures. -->
                 <id>sources</id>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
+                <phase>package</phase>
               </execution>
             </executions>
           </plugin>
@@ -882,9 +927,7 @@
             <executions>
               <execution>
                 <id>javadoc</id>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
+                <phase>package</phase>
               </execution>
             </executions>
           </plugin>
