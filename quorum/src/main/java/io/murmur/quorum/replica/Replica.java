@@ -170,11 +170,11 @@ public final class Replica {
         Ring currentRing = ring.current();
         String name = RangeTombstone.cacheOf(request.key().cache());
         // The coordinator may have received the ring with a new database before this node.
-        CacheSettings cache = settings.caches().getOrUnusedDatabase(name);
+        CacheSettings cache = request.key().cache().equals(Caches.LOCKS)
+                ? Caches.locks(currentRing)
+                : settings.caches().getOrUnusedDatabase(name);
         if (RangeTombstone.isKey(request.key()) && cache == null) {
             cache = settings.caches().getIncludingClosed(name);
-        } else if (cache == null && name.equals(Caches.LOCKS)) {
-            cache = Caches.locks(currentRing);
         }
         long partitionEpoch =
                 currentRing.ownershipEpoch(currentRing.partitionOf(request.key().slot()));

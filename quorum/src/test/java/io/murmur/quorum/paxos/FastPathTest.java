@@ -28,6 +28,7 @@ import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -174,6 +175,35 @@ class FastPathTest {
         bench = warmBench(Layouts.ring(3, 3));
         write();
         assertPreparing();
+    }
+
+    @Test
+    void announcedFollowUpPreparesNoFurtherBallotUnlessTheKeyIsBusy() {
+        UpdateFunction<String> announcing = new UpdateFunction<>() {
+            @Override
+            public Update<String> apply(Cell.@Nullable Live current, long wallMillis) {
+                return new Update.Put<>(TypedValue.string(bytes("first")), Cell.NEVER, "");
+            }
+
+            @Override
+            public boolean expectsFollowUp() {
+                return true;
+            }
+        };
+        List<Boolean> preparesNext = new ArrayList<>();
+
+        for (int step = 0; step < 4; step++) {
+            if (step % 2 == 0) {
+                bench.shard.update(KEY, bench.inFiveSeconds(), announcing, outcomes::add);
+            } else {
+                write();
+            }
+            preparesNext.add(accept().next() != null);
+            bench.receive(SECOND, new PeerReply.Accepted(accept().id(), 1));
+        }
+
+        assertThat(outcomes).hasSize(4);
+        assertThat(preparesNext).containsExactly(true, false, true, true);
     }
 
     @Test

@@ -38,6 +38,9 @@ public final class Caches {
      */
     public static final String LOCKS = "murmur.locks";
 
+    /** The latest result of {@link #locks}, which every request for a lock needs on every replica. */
+    private static volatile @Nullable CacheSettings latestLocks;
+
     private final Map<String, CacheSettings> configured;
     private final long maxBytes;
     private final List<Runnable> listeners = new ArrayList<>();
@@ -137,8 +140,13 @@ public final class Caches {
 
     /** Returns the settings of {@link #LOCKS}, which has as many replicas as the ring allows. */
     public static CacheSettings locks(Ring ring) {
-        return new CacheSettings(
-                LOCKS, ring.replicas(), Consistency.SERIAL, Consistency.SERIAL, Durability.FSYNC, null);
+        CacheSettings settings = latestLocks;
+        if (settings == null || settings.replicas() != ring.replicas()) {
+            settings = new CacheSettings(
+                    LOCKS, ring.replicas(), Consistency.SERIAL, Consistency.SERIAL, Durability.FSYNC, null);
+            latestLocks = settings;
+        }
+        return settings;
     }
 
     /** Returns a cache's settings, or null if no such cache is open. A {@link SystemCache} is open with its parent. */
