@@ -9,18 +9,25 @@ import io.murmur.benchmarks.common.RedisProcesses.Appending;
 import io.murmur.benchmarks.peers.HazelcastServers;
 import io.murmur.benchmarks.peers.hazelcast.HazelcastMember;
 import io.murmur.cli.demo.LocalCluster;
+import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The processes of one compared cache: its servers, and a {@link BenchmarkApplication} that uses them. */
 final class CacheProcesses {
 
     private static final String HOST = "127.0.0.1";
     private static final int NODES = 3;
+    private static final String MAIN_CLASS = "io.murmur.cli.Main";
+
+    /** The main class of builds without the module {@code cli}. */
+    private static final String OLD_MAIN_CLASS = "io.murmur.node.cli.Main";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final String cache;
@@ -90,6 +97,7 @@ final class CacheProcesses {
 
     /** Starts three nodes with fsync and one shard each. */
     private void startMurmur(Path folder) throws IOException, InterruptedException {
+        String mainClass = cache.equals("baseline") && !hasCliModule() ? OLD_MAIN_CLASS : MAIN_CLASS;
         LocalCluster.Hosts hosts = new LocalCluster.Hosts() {
             @Override
             public String address(int node) {
@@ -100,6 +108,7 @@ final class CacheProcesses {
             public List<String> run(int node, List<String> command) {
                 List<String> changed = new ArrayList<>(command);
                 changed.set(command.indexOf("-cp") + 1, classPath);
+                changed.set(command.indexOf(MAIN_CLASS), mainClass);
                 return changed;
             }
         };
@@ -111,6 +120,14 @@ final class CacheProcesses {
         cluster.startFounders();
         for (int node = 0; node < NODES; node++) {
             cluster.awaitReady(node);
+        }
+    }
+
+    /** Returns whether the module {@code cli} is among the libraries, whose folder ends the class path. */
+    private boolean hasCliModule() throws IOException {
+        String libraries = classPath.substring(classPath.lastIndexOf(File.pathSeparatorChar) + 1);
+        try (Stream<Path> jars = Files.list(Path.of(libraries).getParent())) {
+            return jars.anyMatch(jar -> jar.getFileName().toString().startsWith("murmur-cli-"));
         }
     }
 
