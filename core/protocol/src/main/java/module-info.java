@@ -6,5 +6,6 @@ module io.murmur.protocol {
     exports io.murmur.protocol;
     exports io.murmur.protocol.feed;
     exports io.murmur.protocol.lock;
+    exports io.murmur.protocol.pubsub;
     exports io.murmur.protocol.wire;
 }

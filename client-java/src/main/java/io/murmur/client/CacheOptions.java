@@ -86,4 +86,12 @@ public interface CacheOptions {
 
     /** Returns a copy with the given default consistency level for writes. */
     CacheOptions writeConsistency(ConsistencyLevel level);
+
+    /**
+     * Returns a copy that enables {@linkplain MurmurClient#keyspaceNotifications keyspace notifications}.
+     *
+     * @param letters as in Redis' {@code notify-keyspace-events}, such as {@code Ex} for expiry; empty for none
+     * @throws IllegalArgumentException if a letter is unknown
+     */
+    CacheOptions keyspaceEvents(String letters);
 }

@@ -160,6 +160,40 @@ public interface MurmurClient extends AutoCloseable {
     RateLimiter rateLimiter(String name, int permits, Duration period);
 
     /**
+     * Returns a lightweight handle to a channel of Redis' {@code PUBLISH} and {@code SUBSCRIBE}, without contacting the
+     * cluster. A topic needs no set-up and no permission, and belongs to no cache.
+     *
+     * @throws IllegalArgumentException if the name exceeds 1 MiB in UTF-8
+     */
+    <M> Topic<M> topic(String name, Codec<M> codec);
+
+    /**
+     * Returns a topic like {@link #topic}, for a channel of Redis' {@code SPUBLISH} and {@code SSUBSCRIBE}. These
+     * channels have separate names, and match no pattern. Use it only to communicate with such Redis clients: it is not
+     * faster.
+     */
+    <M> Topic<M> shardedTopic(String name, Codec<M> codec);
+
+    /**
+     * Returns a lightweight handle to all topics whose names match a pattern, as in Redis' {@code PSUBSCRIBE}.
+     *
+     * @param pattern a glob with {@code *}, {@code ?}, {@code [a-z]} and backslash escapes
+     * @throws IllegalArgumentException if the pattern exceeds 1,024 bytes in UTF-8
+     */
+    <M> Subscribable<M> topics(String pattern, Codec<M> codec);
+
+    /**
+     * Returns a handle like {@link #topics} for the Redis keyspace notifications of a cache. Enable them with
+     * {@link CacheOptions#keyspaceEvents}. As with Redis clients, a user without the {@code read} permission on the
+     * cache receives none. Other topics receive the notifications of the nodes' {@code resp.cache}.
+     *
+     * @param pattern a pattern such as {@code __keyevent@0__:expired} or {@code __keyspace@0__:user:*}
+     * @param codec decodes the key in a {@code keyevent} notification, or the event's name in a {@code keyspace} one
+     * @throws IllegalArgumentException if the cache name is invalid, or the pattern exceeds 1,024 bytes in UTF-8
+     */
+    <M> Subscribable<M> keyspaceNotifications(String cache, String pattern, Codec<M> codec);
+
+    /**
      * Creates a cache durably in the whole cluster. Blocks until every node that responds within 5 s knows the cache.
      * Does nothing if the cache exists with the same settings, and fails with {@link InvalidRequestException} if its
      * settings differ.
@@ -231,7 +265,8 @@ public interface MurmurClient extends AutoCloseable {
      * Closes all connections. In-flight and later operations fail. Blocks until that is done, unless it is called on
      * an event loop. Does not shut down a {@linkplain Builder#eventLoopGroup shared group}. Idempotent.
      *
-     * <p>Held locks and permits are reported as lost, and left to expire.
+     * <p>Held locks and permits are reported as lost, and left to expire. Subscriptions end, and running listeners are
+     * interrupted.
      */
     @Override
     void close();

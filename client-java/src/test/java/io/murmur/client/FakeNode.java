@@ -324,6 +324,8 @@ public final class FakeNode implements AutoCloseable {
                     case ClientRequest.Transfer transfer -> one(transfer, new ClientReply.Changed(true, null, null));
                     case ClientRequest.BulkPut all ->
                         one(all, new ClientReply.Failed(new Failure.BadRequest("no bulk puts")));
+                    case ClientRequest.PubSub pubSub ->
+                        one(pubSub, new ClientReply.Failed(new Failure.BadRequest("no topics")));
                     case ClientRequest.GetKeys keys -> one(keys, keys());
                     case ClientRequest.GetInvalidations poll ->
                         one(poll, new ClientReply.Failed(new Failure.BadRequest("this node sends no invalidations")));
@@ -365,6 +367,7 @@ public final class FakeNode implements AutoCloseable {
             case ClientRequest.Transfer ignored -> null;
             case ClientRequest.BulkPut ignored -> null;
             case ClientRequest.GetKeys ignored -> null;
+            case ClientRequest.PubSub ignored -> null;
             case ClientRequest.GetChanges ignored -> null;
             case ClientRequest.GetInvalidations ignored -> null;
             case ClientRequest.Commit ignored -> null;

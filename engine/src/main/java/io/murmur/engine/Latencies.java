@@ -156,6 +156,8 @@ public final class Latencies {
                 throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.Transfer ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
+            case ClientRequest.PubSub ignored ->
+                throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetKeys ignored ->
                 throw new IllegalStateException("request type has no latency histogram");
             case ClientRequest.GetChanges ignored ->

@@ -94,6 +94,8 @@ final class ShardRouter {
             case ClientRequest.Transfer transfer ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + transfer);
             case ClientRequest.GetKeys keys -> keys(keys, callerLoop, reply);
+            case ClientRequest.PubSub pubSub ->
+                throw new IllegalStateException("request cannot be routed to a shard: " + pubSub);
             case ClientRequest.GetChanges changes ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + changes);
             case ClientRequest.GetInvalidations poll ->

@@ -15,6 +15,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.config.Setting;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.ControlLoop;
 import io.murmur.node.control.DiskMonitor;
@@ -32,19 +33,20 @@ import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
+import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.node.redis.ChangeAdapter;
 import io.murmur.node.redis.ClusterAdapter;
 import io.murmur.node.redis.DataAdapter;
 import io.murmur.node.redis.NodeInfoAdapter;
 import io.murmur.node.redis.PubSubAdapter;
-import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.redis.RespPort;
 import io.murmur.redis.RespSettings;
 import io.murmur.redis.backend.Backend;
+import io.murmur.redis.pubsub.Channels;
+import io.murmur.redis.pubsub.NodeKeyEvents;
 import io.murmur.redis.server.RespServer;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
@@ -128,6 +130,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final HttpServer http;
     private final @Nullable RespPort resp;
     private final PubSubAdapter pubSub;
+    private final NodeKeyEvents keyEvents;
     private final Readiness readiness;
     private final ShardLinks shardLinks = new ShardLinks();
     private final List<EventLoop> shardLoops = new ArrayList<>();
@@ -234,16 +237,25 @@ public final class Node implements NodeView, AutoCloseable {
                     engine,
                     shardLinks,
                     HeapShares.ofThisJvm(configuration.shards()).pubSubBytes());
+            Channels channels = new Channels(pubSub::broadcast);
+            pubSub.listen(channels);
             pubSub.start(shardLoops.getFirst());
-            Receiver internal = new RequestDispatcher(engine, cacheAdmin, this::onReply);
+            String redisCache = fixedSetting(Setting.RESP_CACHE);
+            this.keyEvents = publishKeyEvents(channels, redisCache);
+            Receiver internal = new RequestDispatcher(engine, cacheAdmin, keyEvents::onRequestCompleted);
             Receiver external = new ExternalReceiver(internal, engine);
-            server.listen(acceptor, loops, remote -> configuration.isExternalClient(remote) ? external : internal);
+            server.listen(
+                    acceptor,
+                    loops,
+                    remote -> configuration.isExternalClient(remote) ? external : internal,
+                    client -> new TopicConnection(channels, pubSub, redisCache, client));
             RespSettings respSettings = configuration.resp();
             this.resp = respSettings == null
                     ? null
                     : new RespPort(
                             respSettings,
                             redisBackend(),
+                            channels,
                             security,
                             requestBytes,
                             server.buffers(),
@@ -352,11 +364,22 @@ public final class Node implements NodeView, AutoCloseable {
                         this::respPort));
     }
 
-    private void listenForRedisClients(RespPort redis, RespSettings settings) throws IOException {
+    /** Returns a setting that all nodes share, even if this node has no Redis port. */
+    private String fixedSetting(Setting setting) {
+        return Objects.requireNonNull(configuration.fixedSettings().get(setting.key()));
+    }
+
+    private NodeKeyEvents publishKeyEvents(Channels channels, String redisCache) {
+        NodeKeyEvents events = new NodeKeyEvents(
+                channels, caches, redisCache, Boolean.parseBoolean(fixedSetting(Setting.RESP_CACHE_BY_PREFIX)));
         shards().forEach(shard -> shard.loop().execute(() -> {
-            shard.cache().expiries().setListener(redis::expired);
-            shard.sweeper().setListener(redis::elementsExpired);
+            shard.cache().expiries().setListener(events::expired);
+            shard.sweeper().setListener(events::elementsExpired);
         }));
+        return events;
+    }
+
+    private void listenForRedisClients(RespPort redis, RespSettings settings) throws IOException {
         redis.listen(
                 acceptor,
                 loops,
@@ -478,12 +501,6 @@ public final class Node implements NodeView, AutoCloseable {
         return engine;
     }
 
-    private void onReply(ClientRequest request, ClientReply reply) {
-        if (resp != null) {
-            resp.onRequestCompleted(request, reply);
-        }
-    }
-
     @Override
     public ShardLinks shardLinks() {
         return shardLinks;
@@ -579,6 +596,10 @@ public final class Node implements NodeView, AutoCloseable {
     /** Returns the port for Redis cluster clients, or 0 if there is none. */
     public int clusterModePort() {
         return resp == null ? 0 : resp.server().clusterModePort();
+    }
+
+    NodeKeyEvents keyEvents() {
+        return keyEvents;
     }
 
     @Nullable

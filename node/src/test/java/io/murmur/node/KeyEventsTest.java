@@ -10,7 +10,7 @@ import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
-import io.murmur.redis.RespPort;
+import io.murmur.redis.pubsub.NodeKeyEvents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -426,9 +425,9 @@ class KeyEventsTest {
         listener.run("PSUBSCRIBE *");
         List<FieldChange> expired = List.of(new FieldChange(FieldChange.Kind.EXPIRED, new byte[] {'a'}));
 
-        RespPort port = Objects.requireNonNull(cluster.node("a").resp());
-        port.elementsExpired(Key.of(cacheName, "h"), true, expired);
-        port.elementsExpired(Key.of(cacheName, "s"), false, expired);
+        NodeKeyEvents events = cluster.node("a").keyEvents();
+        events.elementsExpired(Key.of(cacheName, "h"), true, expired);
+        events.elementsExpired(Key.of(cacheName, "s"), false, expired);
 
         assertThat(List.of(listener.receive(), listener.receive()))
                 .satisfiesExactlyInAnyOrder(

@@ -141,7 +141,9 @@ class NodeNetworkContractTest extends NetworkContract {
                         public void onConnectionFailed(String address, Connection.FailureKind why, String reason) {}
                     },
                     server);
-            server.listen(acceptor, loops, remote -> new Arrivals(arrivals));
+            server.listen(acceptor, loops, remote -> new Arrivals(arrivals), client -> {
+                throw new AssertionError("no client connects");
+            });
             loop.execute(() -> links.connectTo(configuration.otherSeeds()));
         }
 

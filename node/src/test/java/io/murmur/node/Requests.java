@@ -84,6 +84,7 @@ public final class Requests {
             case ClientReply.Elements it -> it.elements().size() + " elements";
             case ClientReply.Committed committed -> committed.toString();
             case ClientReply.Conflict conflict -> conflict.toString();
+            case ClientReply.PubSubResult pubSub -> pubSub.toString();
             case ClientReply.Invalidations changed -> changed.versions().size() + " invalidations";
             case ClientReply.Failed failed -> failed.failure().name();
         };

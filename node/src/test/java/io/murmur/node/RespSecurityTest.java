@@ -2,6 +2,8 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -93,6 +95,31 @@ class RespSecurityTest {
         assertThat(client.run("GET k")).isEqualTo("\"1\"");
         assertThat(client.run("MOVE k 0")).startsWith("(error) NOPERM");
         assertThat(client.run("FLUSHDB")).startsWith("(error) NOPERM");
+    }
+
+    @Test
+    void javaTopicsNeedNoPermissionButNotificationsNeedRead() throws Exception {
+        client.run("AUTH root rootroot");
+        client.run("SELECT orders");
+        client.run("CONFIG SET notify-keyspace-events E$");
+        String users = Files.readString(files.file("users.yaml"));
+        String entry = SecurityFiles.user("zoe", "{ default: [read] }");
+        files.writeUsers(users, entry);
+        client.run("ACL LOAD");
+        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("zoe", "zoezoe"));
+        try (MurmurClient zoe = cluster.client()) {
+            RecordingListener<String> events = new RecordingListener<>();
+            zoe.keyspaceNotifications("orders", "*", Codec.string()).subscribe(events);
+
+            client.run("SET hidden 1");
+            zoe.topic("news", Codec.string()).publish("1");
+            assertThat(events.next()).isEqualTo("news 1");
+
+            files.writeUsers(users, entry.replace("{ default:", "{ orders:"));
+            client.run("ACL LOAD");
+            client.run("SET visible 1");
+            assertThat(events.next()).isEqualTo("__keyevent@0__:set visible");
+        }
     }
 
     @Test

@@ -81,6 +81,7 @@ final class Coordinator {
             case ClientRequest.Transfer transfer ->
                 throw new IllegalStateException("not a shard-level request: " + transfer);
             case ClientRequest.GetKeys keys -> throw new IllegalStateException("not a shard-level request: " + keys);
+            case ClientRequest.PubSub pubSub -> throw new IllegalStateException("not a shard-level request: " + pubSub);
             case ClientRequest.GetChanges changes ->
                 throw new IllegalStateException("not a shard-level request: " + changes);
             case ClientRequest.GetInvalidations poll ->

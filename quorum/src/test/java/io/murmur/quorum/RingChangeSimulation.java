@@ -418,6 +418,7 @@ final class RingChangeSimulation {
             case ClientReply.Elements ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.Committed ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.Conflict ignored -> throw new AssertionError("unexpected result type");
+            case ClientReply.PubSubResult ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.Invalidations ignored -> throw new AssertionError("unexpected result type");
             case ClientReply.Failed failed -> failures.add(failed.failure());
         }

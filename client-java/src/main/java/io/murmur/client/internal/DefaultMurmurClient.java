@@ -13,6 +13,8 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RateLimiter;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.Subscribable;
+import io.murmur.client.Topic;
 import io.murmur.client.TransactionContext;
 import io.murmur.client.internal.cache.AdminOperations;
 import io.murmur.client.internal.cache.CacheNames;
@@ -24,6 +26,7 @@ import io.murmur.client.internal.connection.ClientLoop;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.lock.ClientPermits;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
+import io.murmur.client.internal.topic.ClientTopics;
 import io.murmur.client.internal.transaction.TransactionRunner;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
@@ -48,6 +51,7 @@ public final class DefaultMurmurClient implements MurmurClient {
     private final ClientScope scope = new ClientScope(this, new ComputeQueue());
     private final Router router;
     private final AdminOperations admin;
+    private final ClientTopics topics;
     private final ClientPermits clientPermits;
     private final TransactionRunner transactions;
     private final Clock clock;
@@ -58,6 +62,7 @@ public final class DefaultMurmurClient implements MurmurClient {
         this.loop = loop;
         this.router = router;
         this.admin = new AdminOperations(router, clock, requestTimeout);
+        this.topics = new ClientTopics(router, clock, requestTimeout);
         this.clientPermits = new ClientPermits(router, clock, requestTimeout);
         this.transactions = new TransactionRunner(router, clock, requestTimeout, serialLevel);
         this.clock = clock;
@@ -103,6 +108,26 @@ public final class DefaultMurmurClient implements MurmurClient {
     @Override
     public RateLimiter rateLimiter(String name, int permits, Duration period) {
         return clientPermits.rateLimiter(name, permits, period);
+    }
+
+    @Override
+    public <M> Topic<M> topic(String name, Codec<M> codec) {
+        return topics.topic(name, false, codec);
+    }
+
+    @Override
+    public <M> Topic<M> shardedTopic(String name, Codec<M> codec) {
+        return topics.topic(name, true, codec);
+    }
+
+    @Override
+    public <M> Subscribable<M> topics(String pattern, Codec<M> codec) {
+        return topics.pattern(pattern, "", codec);
+    }
+
+    @Override
+    public <M> Subscribable<M> keyspaceNotifications(String cache, String pattern, Codec<M> codec) {
+        return topics.pattern(pattern, CacheNames.check(cache), codec);
     }
 
     @Override

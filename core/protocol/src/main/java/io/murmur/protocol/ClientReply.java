@@ -8,6 +8,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.pubsub.Delivery;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,17 @@ public sealed interface ClientReply extends Message.Reply {
 
     /** The result of a request, or of one key in a batch. */
     sealed interface Result
-            permits Value, Written, Changed, Elements, Keys, Committed, Conflict, ChangedKeys, Invalidations, Failed {}
+            permits Value,
+                    Written,
+                    Changed,
+                    Elements,
+                    Keys,
+                    Committed,
+                    Conflict,
+                    ChangedKeys,
+                    Invalidations,
+                    PubSubResult,
+                    Failed {}
 
     /**
      * A reply with a single result.
@@ -30,7 +41,9 @@ public sealed interface ClientReply extends Message.Reply {
 
         @Override
         public int sinceVersion() {
-            return result instanceof Committed || result instanceof Conflict ? ClusterVersion.V5 : ClusterVersion.V4;
+            return result instanceof Committed || result instanceof Conflict || result instanceof PubSubResult
+                    ? ClusterVersion.V5
+                    : ClusterVersion.V4;
         }
 
         /** Creates a reply without a trace. */
@@ -216,6 +229,32 @@ public sealed interface ClientReply extends Message.Reply {
             long wallMillis,
             Map<Key, Version> versions)
             implements Result {}
+
+    /** The result of a {@link ClientRequest.PubSub} request. */
+    sealed interface PubSubResult extends Result {
+
+        /** Returns whether the node exchanges messages with fewer than half of all nodes, so another may be better. */
+        boolean isCutOff();
+    }
+
+    /**
+     * The result of {@link ClientRequest.Publish}.
+     *
+     * @param isAccepted false if nothing was published, because earlier messages still wait for a slow node
+     */
+    record Published(boolean isAccepted, boolean isCutOff) implements PubSubResult {}
+
+    /**
+     * The result of {@link ClientRequest.Subscribe} and {@link ClientRequest.GetMessages}.
+     *
+     * @param session the id that the node has chosen, or {@link #NO_SESSION} if it does not have the requested session
+     * @param position the position for the next {@link ClientRequest.GetMessages}; 0 in reply to other requests
+     */
+    record Deliveries(long session, long position, List<Delivery> deliveries, boolean isCutOff)
+            implements PubSubResult {
+
+        public static final long NO_SESSION = 0;
+    }
 
     /** The result of a failed request. */
     record Failed(Failure failure) implements Result {

@@ -7,6 +7,8 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.pubsub.ChannelFilter;
+import io.murmur.protocol.pubsub.TopicMessage;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -590,6 +592,54 @@ public sealed interface ClientRequest extends Message.Request {
         /** The longest wait. It is short, because a node that shuts down first answers all requests. */
         public static final int MAX_WAIT_MILLIS = 250;
     }
+
+    /** A publish/subscribe request. The node that receives it handles it, without any replica. */
+    sealed interface PubSub extends ClientRequest {
+
+        /** The longest time that a node delays its reply. A node that shuts down first answers all requests. */
+        int MAX_WAIT_MILLIS = 250;
+
+        @Override
+        default int sinceVersion() {
+            return ClusterVersion.V5;
+        }
+    }
+
+    /**
+     * Publishes up to {@link #MAX_BATCH} messages in order. It may be retried on any node. The result is a
+     * {@link ClientReply.Published} or a failure.
+     *
+     * @param secret a random number that identifies the client; subscribers see only its hash
+     * @param sequence the {@linkplain io.murmur.protocol.pubsub.MessageOrigin#sequence number} of the first message
+     */
+    record Publish(long id, long epoch, long deadlineNanos, long secret, long sequence, List<TopicMessage> messages)
+            implements PubSub {}
+
+    /**
+     * Removes and then adds up to {@link #MAX_BATCH} subscriptions each. A client's subscriptions form a session, which
+     * ends with its connection or its last subscription. The result is an empty {@link ClientReply.Deliveries} or a
+     * failure.
+     *
+     * @param session the session to change, or {@link ClientReply.Deliveries#NO_SESSION} to start a new one
+     */
+    record Subscribe(
+            long id, long epoch, long deadlineNanos, long session, List<Long> removed, List<ChannelFilter> added)
+            implements PubSub {
+
+        private static final List<Key> ORDERING_KEYS = List.of(Key.of("subscriptions", ""));
+
+        @Override
+        public List<Key> orderingKeys() {
+            return ORDERING_KEYS;
+        }
+    }
+
+    /**
+     * Waits for the next messages of a session. The result is a {@link ClientReply.Deliveries} or a failure.
+     *
+     * @param position the position from the previous reply, initially 0
+     */
+    record GetMessages(long id, long epoch, long deadlineNanos, long session, long position) implements PubSub {}
 
     /** Maximum number of settings in one {@link ManageCache} request. */
     int MAX_SETTINGS = 32;

@@ -103,6 +103,8 @@ sealed interface Authorization {
             case ClientRequest.GetKeys keys -> single(keys, denial(keys.cache(), READ, user));
             case ClientRequest.GetChanges changes -> single(changes, denial(changes.cache(), READ, user));
             case ClientRequest.GetInvalidations poll -> single(poll, denial(poll.cache(), READ, user));
+            // As for Redis clients, channels need no permission. Each keyspace notification is checked on delivery.
+            case ClientRequest.PubSub ignored -> ALLOWED;
             case ClientRequest.GetRing ignored -> ALLOWED;
             // Cache settings are not secret: every user receives the ring, which contains them.
             case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;

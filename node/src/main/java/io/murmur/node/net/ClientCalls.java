@@ -4,16 +4,20 @@ import io.murmur.datatypes.operation.PagedStringReplies;
 import io.murmur.engine.Receiver;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.security.User;
+import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.MemoryReservation;
 import io.murmur.transport.Outbox;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +39,7 @@ final class ClientCalls {
     private final Outbox outbox;
     private final int protocol;
     private final MemoryReservation memory;
+    private final TopicConnection topics;
     /** Consecutive reads, buffered so that their cells can be prefetched into the CPU cache together. */
     private final List<ClientRequest.Get> readBatch = new ArrayList<>(MAX_READ_BATCH);
 
@@ -44,13 +49,24 @@ final class ClientCalls {
     private int inFlight;
     private long inFlightBytes;
 
-    ClientCalls(Server server, Receiver receiver, Channel channel, Outbox outbox, int protocol) {
+    ClientCalls(
+            Server server,
+            Receiver receiver,
+            Channel channel,
+            Outbox outbox,
+            int protocol,
+            Function<ClientBuffers.Account, TopicConnection> topics) {
         this.receiver = receiver;
         this.channel = channel;
         this.outbox = outbox;
         this.protocol = protocol;
         this.memory = server.memoryShare(channel.eventLoop(), new MemoryListener());
-        server.buffers().register(channel, outbox::largeMessageBytes);
+        this.topics = topics.apply(server.buffers().register(channel, this::bufferedBytes));
+    }
+
+    /** Takes the maximum instead of the sum, because a large pub/sub message is in both places while it is sent. */
+    private long bufferedBytes() {
+        return Math.max(outbox.largeMessageBytes(), topics.bytes());
     }
 
     int inFlight() {
@@ -58,6 +74,7 @@ final class ClientCalls {
     }
 
     void close() {
+        topics.close();
         readBatch.clear();
         memory.close(inFlightBytes);
     }
@@ -140,7 +157,8 @@ final class ClientCalls {
     }
 
     private void submit(ClientRequest request, @Nullable User user, long arrivalNanos, long bytes) {
-        if (inFlight >= MAX_IN_FLIGHT) {
+        // A rejected poll would interrupt all subscriptions. At most one poll waits, so it needs no limit.
+        if (inFlight >= MAX_IN_FLIGHT && !(request instanceof ClientRequest.GetMessages)) {
             memory.release(bytes);
             Failure overloaded = new Failure.Overloaded(inFlight + " requests are in flight on this connection");
             reply(new ClientReply.One(request.id(), 0, new ClientReply.Failed(overloaded)));
@@ -165,12 +183,17 @@ final class ClientCalls {
     private void dispatch(ClientRequest request, long arrivalNanos, long bytes, UnaryOperator<ClientReply> mergeReply) {
         inFlight++;
         inFlightBytes += bytes;
-        receiver.call(request, arrivalNanos, channel.eventLoop(), response -> {
+        Consumer<ClientReply> onReply = response -> {
             inFlight--;
             inFlightBytes -= bytes;
             memory.releaseCompleted(bytes, System.nanoTime() - arrivalNanos);
             reply(mergeReply.apply(response));
-        });
+        };
+        if (request instanceof ClientRequest.PubSub pubSub) {
+            topics.call(pubSub, onReply);
+        } else {
+            receiver.call(request, arrivalNanos, channel.eventLoop(), onReply);
+        }
     }
 
     /** Returns a reply that the client can decode, although the cluster may have a newer version than its protocol. */

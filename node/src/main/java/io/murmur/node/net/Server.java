@@ -9,6 +9,7 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
@@ -135,8 +136,13 @@ public final class Server implements PeerLinks.InboundConnections {
     /** Binds the cluster port. Accepted connections are distributed across {@code loops}.
      *
      * @param receivers returns the receiver for a connection's remote address
+     * @param topics creates the handler of a client's publish/subscribe requests
      */
-    public void listen(EventLoopGroup acceptor, EventLoopGroup loops, Function<SocketAddress, Receiver> receivers)
+    public void listen(
+            EventLoopGroup acceptor,
+            EventLoopGroup loops,
+            Function<SocketAddress, Receiver> receivers,
+            Function<TopicConnection.Client, TopicConnection> topics)
             throws IOException {
         ServerBootstrap bootstrap = ServerBootstraps.bootstrap(
                 acceptor,
@@ -146,7 +152,7 @@ public final class Server implements PeerLinks.InboundConnections {
                 security,
                 channel -> channel.pipeline()
                         .addLast(FRAMES, new FrameDecoder(new PeerMessageCodec(clock), MAX_HANDSHAKE_BYTES))
-                        .addLast(new ServerConnection(this, receivers.apply(channel.remoteAddress()))));
+                        .addLast(new ServerConnection(this, receivers.apply(channel.remoteAddress()), topics)));
         serverChannel = bind(bootstrap.handler(acceptLimit), configuration.host(), configuration.port(), "port");
     }
 

@@ -5,6 +5,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.Receiver;
 import io.murmur.model.NodeId;
+import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +50,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private final Server server;
     private final Receiver receiver;
+    private final Function<TopicConnection.Client, TopicConnection> topics;
     private volatile @Nullable Channel channel;
     private @Nullable Outbox outbox;
     private @Nullable ScheduledFuture<?> handshakeTimeout;
@@ -77,7 +80,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         CLOSING
     }
 
-    ServerConnection(Server server, Receiver receiver) {
+    ServerConnection(Server server, Receiver receiver, Function<TopicConnection.Client, TopicConnection> topics) {
+        this.topics = topics;
         this.server = server;
         this.receiver = receiver;
     }
@@ -312,7 +316,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         send(welcome);
         if (peer == null) {
             ClientCalls clientCalls = new ClientCalls(
-                    server, receiver, ctx.channel(), Objects.requireNonNull(outbox), welcome.protocol());
+                    server,
+                    receiver,
+                    ctx.channel(),
+                    Objects.requireNonNull(outbox),
+                    welcome.protocol(),
+                    account -> topics.apply(
+                            new TopicConnection.Client(ctx.channel().eventLoop(), account, () -> user)));
             calls = clientCalls;
             server.allowLargeFrames(ctx.channel(), MessageCodec.MAX_BODY_BYTES, clientCalls::tryReserve);
         } else {

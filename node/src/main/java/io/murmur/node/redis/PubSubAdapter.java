@@ -4,9 +4,11 @@ import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Engine;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.net.ShardLinks;
+import io.murmur.node.pubsub.TopicBackend;
 import io.murmur.redis.backend.PubSubBackend;
 import io.netty.channel.EventLoop;
 import java.security.SecureRandom;
@@ -17,18 +19,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a {@link PubSubSender} and a {@link PubSubReceiver} to this node's links and event loops. A node without a
  * Redis port has one too, because the other nodes wait for its acknowledgements. Thread-safe.
  */
-public final class PubSubAdapter implements PubSubBackend {
+public final class PubSubAdapter implements PubSubBackend, TopicBackend {
 
     private final NodeId self;
     private final Engine engine;
     private final PubSubSender sender;
     private final PubSubReceiver receiver;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+    private final PubSubPeers monitor = new PubSubPeers(() -> listeners.forEach(Listener::mayHaveLost));
 
     /**
      * Creates the adapter without starting it.
@@ -55,13 +59,25 @@ public final class PubSubAdapter implements PubSubBackend {
 
     private void receive(NodeId from, PubSubMessage message) {
         switch (message) {
-            case PubSubMessage.Data data -> receiver.receive(from, data);
-            case PubSubMessage.Heartbeat heartbeat -> receiver.receive(from, heartbeat);
+            case PubSubMessage.Data data -> {
+                monitor.received(from, data.id(), false);
+                receiver.receive(from, data);
+            }
+            case PubSubMessage.Heartbeat heartbeat -> {
+                monitor.received(from, heartbeat.id(), heartbeat.isLast());
+                receiver.receive(from, heartbeat);
+            }
             case PubSubMessage.Ack ack -> sender.acknowledged(from, ack);
         }
     }
 
     private void tick() {
+        Ring ring = engine.ring();
+        // A node of version 4 would disconnect its subscribers when a stream without messages times out.
+        if (ring != null && ring.version() >= ClusterVersion.V5) {
+            sender.openStreams();
+            monitor.tick(peers());
+        }
         sender.tick(engine.shards().getFirst()::isAlive);
         receiver.tick();
     }
@@ -100,6 +116,28 @@ public final class PubSubAdapter implements PubSubBackend {
     @Override
     public CompletableFuture<?> capacity() {
         return sender.capacity();
+    }
+
+    @Override
+    public @Nullable Ring ring() {
+        return engine.ring();
+    }
+
+    @Override
+    public boolean isParticipant() {
+        Ring ring = engine.ring();
+        return ring != null
+                && ring.participants().stream().anyMatch(member -> member.id().equals(self));
+    }
+
+    @Override
+    public boolean isAwaitingPeers() {
+        return monitor.isAwaitingAny(peers());
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return monitor.isCutOff();
     }
 
     /** Sends the queued messages and notifies the other nodes that no more will follow. Blocks for at most a second. */

@@ -77,14 +77,14 @@ final class PubSubReceiver {
 
     /**
      * Removes the streams that have received nothing for {@link PubSubSender#TIMEOUT_TICKS} ticks, and reports a loss
-     * for each one that its sender had not closed.
+     * for each one that had carried messages and that its sender had not closed.
      */
     synchronized void tick() {
         for (Iterator<Stream> all = streams.values().iterator(); all.hasNext(); ) {
             Stream stream = all.next();
             if (++stream.silentTicks >= PubSubSender.TIMEOUT_TICKS) {
                 all.remove();
-                if (!stream.isEnded) {
+                if (!stream.isEnded && stream.offset > 0) {
                     onLoss.accept(stream.sender);
                 }
             }

@@ -95,6 +95,13 @@ final class PubSubSender {
         update();
     }
 
+    /** Opens the streams before the first publication, so that {@link PubSubPeers} on each peer notices a failure. */
+    synchronized void openStreams() {
+        if (closed == null) {
+            peers.get().forEach(peer -> streams.computeIfAbsent(peer, Stream::new));
+        }
+    }
+
     /** Returns a future that completes when publishers may continue. Its callbacks must not block. */
     synchronized CompletableFuture<?> capacity() {
         return capacity;
@@ -124,7 +131,7 @@ final class PubSubSender {
 
     /**
      * Notifies peers that no more messages will follow, so that they do not assume message loss and disconnect their
-     * subscribers. The future completes when all responsive peers have acknowledged.
+     * subscribers. The future completes when all responsive peers have acknowledged their messages.
      */
     synchronized CompletableFuture<?> close() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -153,7 +160,8 @@ final class PubSubSender {
         } else if (capacity.isDone()) {
             capacity = new CompletableFuture<>();
         }
-        if (closed != null && streams.values().stream().allMatch(stream -> stream.isUnresponsive)) {
+        if (closed != null
+                && streams.values().stream().allMatch(stream -> stream.isUnresponsive || stream.offset == 0)) {
             closed.complete(null);
         }
     }
@@ -168,7 +176,7 @@ final class PubSubSender {
         private long offset;
         private long heartbeatOffset;
         private long acknowledged;
-        private long ticksSinceAck;
+        private long ticksSinceAck = IDLE_HEARTBEAT_TICKS;
         private long unansweredTicks;
         private boolean isUnresponsive;
 
@@ -194,6 +202,9 @@ final class PubSubSender {
         }
 
         void tick(boolean isAlive) {
+            if (offset == 0 && !isAlive) {
+                return;
+            }
             if (++ticksSinceAck >= IDLE_HEARTBEAT_TICKS || acknowledged < offset || closed != null || !isAlive) {
                 isUnresponsive = ++unansweredTicks >= (isAlive ? TIMEOUT_TICKS : DOWN_TIMEOUT_TICKS);
                 sendQueued();

@@ -147,6 +147,22 @@ class PubSubStreamTest {
     }
 
     @Test
+    void streamWithoutPublicationsReportsNoLossAndDoesNotDelayShutdown() {
+        sender.openStreams();
+        sender.tick(node -> false);
+        assertThat(inFlight).isEmpty();
+        sender.tick(node -> true);
+        deliver(inFlight.removeFirst());
+
+        for (int tick = 0; tick < 3 * PubSubSender.TIMEOUT_TICKS; tick++) {
+            receiver.tick();
+        }
+
+        assertThat(events).isEmpty();
+        assertThat(sender.close()).isDone();
+    }
+
+    @Test
     void restartedReceiverReportsNoLossForAcknowledgedMessages() {
         publish(4);
         runTicks(1);

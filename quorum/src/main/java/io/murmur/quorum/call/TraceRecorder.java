@@ -424,6 +424,7 @@ public final class TraceRecorder {
             case ClientReply.Elements ignored -> {}
             case ClientReply.Committed ignored -> {}
             case ClientReply.Conflict ignored -> {}
+            case ClientReply.PubSubResult ignored -> {}
             case ClientReply.Invalidations ignored -> {}
             case Failed failed -> failure = truncated(failed.failure());
         }

@@ -4,17 +4,12 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Multimap;
-import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
-import io.murmur.model.Database;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.KeyEvent;
 import io.murmur.model.Version;
-import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.backend.NodeInfo;
@@ -50,9 +45,7 @@ import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
-import io.murmur.redis.pubsub.NonRedisWrites;
 import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.server.ProcessPauseDetector;
 import io.murmur.redis.server.Redirects;
@@ -72,7 +65,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -84,8 +76,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Redis server of one node: assembles the commands and the network server on top of a {@link Backend}.
  *
- * <p>The node calls {@link #listen} to start it, and {@link #drain} and {@link #closeConnections} to stop it. In
- * between it reports the events that Redis clients can subscribe to: {@link #onRequestCompleted} and {@link #expired}.
+ * <p>The node calls {@link #listen} to start it, and {@link #drain} and {@link #closeConnections} to stop it.
  * Thread-safe.
  */
 public final class RespPort implements RespServer.Host {
@@ -106,7 +97,6 @@ public final class RespPort implements RespServer.Host {
     private final ClusterKeyspace keyspace;
     private final Keyspace keys;
     private final Channels channels;
-    private final KeyspaceNotifier notifier;
     private final SentinelNotifier sentinelNotifier;
     private final @Nullable SocketKeeper keeper;
 
@@ -117,6 +107,7 @@ public final class RespPort implements RespServer.Host {
      * Creates the server without opening its port.
      *
      * @param security null if security is disabled
+     * @param channels the node's subscriptions, which it shares with Java clients
      * @param requestBytes the memory budget for large requests, shared with the node's other ports
      * @param buffers the memory limit for slow clients, also shared
      * @param maxConnections returns the configured connection limit, reduced to the available file descriptors
@@ -125,6 +116,7 @@ public final class RespPort implements RespServer.Host {
     public RespPort(
             RespSettings settings,
             Backend backend,
+            Channels channels,
             @Nullable Security security,
             ByteBudget requestBytes,
             ClientBuffers buffers,
@@ -138,10 +130,8 @@ public final class RespPort implements RespServer.Host {
         this.masterSlots = new MasterSlots(backend.node().profile().id());
         this.backend = backend;
         this.node = backend.node();
-        this.channels = new Channels(backend.pubSub()::broadcast);
-        backend.pubSub().listen(channels);
-        this.notifier = new KeyspaceNotifier(channels::publish);
-        this.keyspace = new ClusterKeyspace(backend.data(), node, notifier);
+        this.channels = channels;
+        this.keyspace = new ClusterKeyspace(backend.data(), node, new KeyspaceNotifier(channels::publish));
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
         this.keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys, backend);
@@ -213,43 +203,6 @@ public final class RespPort implements RespServer.Host {
 
     private long accessCount(byte[] key) {
         return statistics.observer().hotKeys().calls(key);
-    }
-
-    /** Publishes the keyspace notification for a key that has expired. */
-    public void expired(Key key) {
-        notifier.expired(subscriberCache(key), key, events(key));
-    }
-
-    /** Publishes the keyspace notifications for expired hash fields or set members that no command has deleted. */
-    public void elementsExpired(Key key, boolean isHash, List<FieldChange> elements) {
-        KeyChange change = new KeyChange(true, true, false, false, elements, true, List.of());
-        notifier.changed(subscriberCache(key), key, events(key), isHash ? "hdel" : "srem", change);
-    }
-
-    /**
-     * Returns the cache whose subscribers are notified about a key. With prefix routing, subscribers of database 0 have
-     * selected the default cache.
-     */
-    private String subscriberCache(Key key) {
-        return settings.routesByPrefix() && Database.of(key.cache()).index() == 0
-                ? settings.cache().name()
-                : key.cache();
-    }
-
-    /** Returns the keyspace events that are enabled for a key. Internal records have none. */
-    private Set<KeyEvent> events(Key key) {
-        CacheSettings cache = node.caches().get(key.cache());
-        return cache == null || !key.isEntry() ? Set.of() : cache.events();
-    }
-
-    /** Publishes keyspace notifications for a non-Redis client's request. Thread-safe. */
-    public void onRequestCompleted(ClientRequest request, ClientReply reply) {
-        NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
-            Set<KeyEvent> events = events(key);
-            if (!events.isEmpty()) {
-                notifier.changed(subscriberCache(key), key, events, command, change);
-            }
-        });
     }
 
     public RespServer server() {

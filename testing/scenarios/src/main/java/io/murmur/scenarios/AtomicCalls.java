@@ -174,6 +174,7 @@ final class AtomicCalls {
             case ClientReply.Elements ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Committed ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Conflict ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientReply.PubSubResult ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientReply.Invalidations unexpected ->
                 throw new IllegalStateException("unexpected reply: " + unexpected);
             case ClientReply.Failed failed -> failed(failed.failure());

@@ -109,6 +109,7 @@ final class TranscriptFormatter {
             case ClientRequest.GetKeys keys -> "GetKeys " + keys.cache() + " from slot " + keys.slot();
             case ClientRequest.GetInvalidations poll ->
                 "GetInvalidations " + poll.cache() + " since " + poll.position();
+            case ClientRequest.PubSub ignored -> "PubSub";
             case ClientRequest.GetChanges changes -> "GetChanges " + changes.cache() + " since " + changes.number();
             case ClientRequest.View view -> view.operation().type() + " " + text(view.key());
             case ClientRequest.Commit commit -> "Commit of " + commit.steps().size() + " steps, " + commit.commitId();
@@ -161,6 +162,7 @@ final class TranscriptFormatter {
             case ClientReply.Elements it -> "Elements " + it.number() + " " + it.effect();
             case ClientReply.Committed committed -> committed.toString();
             case ClientReply.Conflict conflict -> conflict.toString();
+            case ClientReply.PubSubResult pubSub -> pubSub.toString();
             case ClientReply.Invalidations changed -> changed.toString();
             case ClientReply.ChangedKeys changed ->
                 "ChangedKeys " + changed.keys().size() + " until " + changed.number();

@@ -195,6 +195,7 @@ final class ToyRegister implements SimulatedProcess {
             case ClientRequest.Transfer ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.BulkPut ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetKeys ignored -> throw new IllegalStateException("not used in this simulation");
+            case ClientRequest.PubSub ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetChanges ignored -> throw new IllegalStateException("not used in this simulation");
             case ClientRequest.GetInvalidations ignored ->
                 throw new IllegalStateException("not used in this simulation");

@@ -243,6 +243,11 @@ public final class PendingCall {
         preferred = link;
     }
 
+    /** Asks for the first attempt to use another link than the given one, as a retry does. */
+    void avoid(@Nullable Link link) {
+        lastLink = link;
+    }
+
     /** Returns the link that the next attempt should use if it is ready, or null if any link will do. */
     @Nullable
     Link preferredLink() {

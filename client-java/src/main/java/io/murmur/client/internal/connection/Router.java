@@ -178,6 +178,10 @@ public final class Router implements Link.Listener {
         return versions.clusterMillis(clock.monotonicNanos());
     }
 
+    public int maxInFlight() {
+        return maxInFlight;
+    }
+
     public long retries() {
         return retries.get();
     }

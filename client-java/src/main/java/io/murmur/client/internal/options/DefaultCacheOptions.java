@@ -3,6 +3,7 @@ package io.murmur.client.internal.options;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.KeyEvent;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,6 +92,11 @@ public final class DefaultCacheOptions implements CacheOptions {
     public CacheOptions writeConsistency(ConsistencyLevel level) {
         Objects.requireNonNull(level, "level");
         return with("write", level.toString().toLowerCase(Locale.ROOT));
+    }
+
+    @Override
+    public CacheOptions keyspaceEvents(String letters) {
+        return with("events", KeyEvent.letters(KeyEvent.parse(letters)));
     }
 
     private static long atLeastOne(long number) {

@@ -1,6 +1,7 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
 
 /**
@@ -19,6 +20,12 @@ public sealed interface PubSubMessage extends PeerMessage {
      * @param acknowledged the offset of the last {@link Ack}; a receiver that does not know the stream yet starts there
      */
     record Data(long id, long offset, long acknowledged, Publication publication) implements PubSubMessage {
+
+        @Override
+        public int sinceVersion() {
+            return publication.origin() == null ? ClusterVersion.V4 : ClusterVersion.V5;
+        }
+
         @Override
         public List<Key> orderingKeys() {
             return ORDERING_KEYS;

@@ -1,7 +1,11 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Limits;
+import io.murmur.protocol.pubsub.MessageOrigin;
+import io.murmur.protocol.pubsub.TopicMessage;
 import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pub/sub message or keyspace notification. It is sent between nodes in a {@link PubSubMessage.Data}.
@@ -11,13 +15,22 @@ import java.util.Arrays;
  * @param isSharded whether it was published by SPUBLISH, which has a separate channel namespace
  * @param channel the channel name; must not be modified
  * @param content the payload; must not be modified
+ * @param origin null unless a Java client has published it
  */
-public record Publication(String cache, String source, boolean isSharded, byte[] channel, byte[] content) {
-
-    /** The longest channel name. The channel of a keyspace notification contains a key and may contain a field name. */
-    public static final int MAX_CHANNEL_BYTES = 1 << 20;
+public record Publication(
+        String cache,
+        String source,
+        boolean isSharded,
+        byte[] channel,
+        byte[] content,
+        @Nullable MessageOrigin origin) {
 
     private static final int OVERHEAD_BYTES = 128;
+
+    /** Creates a message without an origin. */
+    public Publication(String cache, String source, boolean isSharded, byte[] channel, byte[] content) {
+        this(cache, source, isSharded, channel, content, null);
+    }
 
     /** Creates a message for subscribers of all caches. */
     public Publication(boolean isSharded, byte[] channel, byte[] content) {
@@ -26,7 +39,7 @@ public record Publication(String cache, String source, boolean isSharded, byte[]
 
     /** Returns whether the channel or the content is too long to be sent to other nodes. */
     public boolean isTooLong() {
-        return channel.length > MAX_CHANNEL_BYTES || content.length > Limits.VALUE_CEILING_BYTES;
+        return channel.length > TopicMessage.MAX_CHANNEL_BYTES || content.length > Limits.VALUE_CEILING_BYTES;
     }
 
     /**
@@ -43,6 +56,7 @@ public record Publication(String cache, String source, boolean isSharded, byte[]
                 && cache.equals(that.cache)
                 && source.equals(that.source)
                 && isSharded == that.isSharded
+                && Objects.equals(origin, that.origin)
                 && Arrays.equals(channel, that.channel)
                 && Arrays.equals(content, that.content);
     }

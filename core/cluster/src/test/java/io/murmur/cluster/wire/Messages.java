@@ -61,6 +61,10 @@ import io.murmur.protocol.Trace;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.WireCredentials;
+import io.murmur.protocol.pubsub.ChannelFilter;
+import io.murmur.protocol.pubsub.Delivery;
+import io.murmur.protocol.pubsub.MessageOrigin;
+import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.protocol.wire.MessageCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,8 +99,14 @@ final class Messages {
         Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds =
                 new TreeMap<>(Comparator.comparing(Class::getName));
         Arbitrary<Publication> publications = Combinators.combine(
-                        keys().map(Key::cache), keys().map(Key::cache), booleans(), bytes(100), bytes(1000))
+                        keys().map(Key::cache),
+                        keys().map(Key::cache),
+                        booleans(),
+                        bytes(100),
+                        bytes(1000),
+                        messageOrigins())
                 .as(Publication::new);
+        addPubSubRequests(kinds);
         kinds.put(
                 PubSubMessage.Data.class,
                 Combinators.combine(longs(), millis(), millis(), publications).as(PubSubMessage.Data::new));
@@ -411,7 +421,8 @@ final class Messages {
                 Combinators.combine(
                                 longs(),
                                 longs(),
-                                Arbitraries.oneOf(results(), results(), viewResults(), commitResults()),
+                                Arbitraries.oneOf(
+                                        results(), results(), viewResults(), commitResults(), pubSubResults()),
                                 traces().injectNull(0.5))
                         .as(ClientReply.One::new));
         kinds.put(
@@ -1173,6 +1184,58 @@ final class Messages {
         return Combinators.combine(
                         nodes(), names(), names(), ports, Arbitraries.of("east", "", "wést"), names(), weights)
                 .as(Member::new);
+    }
+
+    private static void addPubSubRequests(Map<Class<? extends Message>, Arbitrary<? extends Message>> kinds) {
+        Arbitrary<ChannelFilter> filters = Combinators.combine(
+                        millis(),
+                        Arbitraries.of(ChannelFilter.Kind.class),
+                        bytes(100),
+                        Arbitraries.of("", "orders"),
+                        booleans())
+                .as(ChannelFilter::new);
+        kinds.put(
+                ClientRequest.Publish.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                longs(),
+                                millis(),
+                                topicMessages().list().ofMaxSize(3))
+                        .as(ClientRequest.Publish::new));
+        kinds.put(
+                ClientRequest.Subscribe.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                deadlines(),
+                                longs(),
+                                millis().list().ofMaxSize(3),
+                                filters.list().ofMaxSize(3))
+                        .as(ClientRequest.Subscribe::new));
+        kinds.put(
+                ClientRequest.GetMessages.class,
+                Combinators.combine(longs(), longs(), deadlines(), longs(), millis())
+                        .as(ClientRequest.GetMessages::new));
+    }
+
+    private static Arbitrary<ClientReply.Result> pubSubResults() {
+        Arbitrary<Delivery> deliveries = Combinators.combine(
+                        millis().list().ofMaxSize(3), topicMessages().injectNull(0.3), messageOrigins())
+                .as(Delivery::new);
+        return Arbitraries.oneOf(
+                Combinators.combine(booleans(), booleans()).as(ClientReply.Published::new),
+                Combinators.combine(longs(), millis(), deliveries.list().ofMaxSize(3), booleans())
+                        .as(ClientReply.Deliveries::new));
+    }
+
+    private static Arbitrary<TopicMessage> topicMessages() {
+        return Combinators.combine(booleans(), bytes(100), bytes(1000)).as(TopicMessage::new);
+    }
+
+    private static Arbitrary<MessageOrigin> messageOrigins() {
+        return Combinators.combine(longs(), millis()).as(MessageOrigin::new).injectNull(0.5);
     }
 
     private static Arbitrary<String> tagNames() {

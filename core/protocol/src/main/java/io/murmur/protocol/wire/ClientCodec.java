@@ -66,6 +66,7 @@ final class ClientCodec {
         return (type >= GET && type <= GET_KEYS)
                 || type == GET_CHANGES
                 || type == GET_INVALIDATIONS
+                || TopicCodec.isRequest(type)
                 || type == DELETE_ALL
                 || type == ACQUIRE_TAG
                 || type == LOCAL_CHANGE
@@ -182,6 +183,8 @@ final class ClientCodec {
             out.writeLong(m.log());
             out.writeVarint(m.position());
             out.writeCount(m.waitMillis(), ClientRequest.GetInvalidations.MAX_WAIT_MILLIS);
+        } else if (request instanceof ClientRequest.PubSub m) {
+            TopicCodec.write(out, m, header);
         } else if (request instanceof ClientRequest.GetChanges m) {
             header.writeRequest(out, GET_CHANGES, m);
             CellCodec.writeCache(out, m.cache());
@@ -408,7 +411,7 @@ final class ClientCodec {
                         header.readOrigin(in, null),
                         TagCodec.read(in),
                         type == CHANGE ? Consistency.SERIAL : Consistency.LOCAL_SERIAL);
-            default -> throw new MalformedException("unknown request type: " + type);
+            default -> TopicCodec.readRequest(type, id, epoch, deadline, in);
         };
     }
 
@@ -478,6 +481,8 @@ final class ClientCodec {
         } else if (result instanceof ClientReply.Invalidations invalidations) {
             out.writeByte(INVALIDATIONS);
             writeInvalidations(out, invalidations);
+        } else if (result instanceof ClientReply.PubSubResult pubSub) {
+            TopicCodec.write(out, pubSub);
         } else if (result instanceof ClientReply.ChangedKeys changed) {
             out.writeByte(CHANGED_KEYS);
             out.writeLong(changed.journal());
@@ -576,6 +581,7 @@ final class ClientCodec {
                         FieldCodec.readList(in, ClientRequest.MAX_LISTED_KEYS, CellCodec::readKey),
                         in.readCount(Slots.COUNT) - 1,
                         CellCodec.readOptionalKey(in));
+            case TopicCodec.PUBLISHED, TopicCodec.DELIVERIES -> TopicCodec.readResult(kind, in);
             case CHANGED_KEYS -> readChangedKeys(in);
             case INVALIDATIONS ->
                 new ClientReply.Invalidations(

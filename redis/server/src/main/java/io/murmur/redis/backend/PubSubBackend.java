@@ -16,6 +16,9 @@ public interface PubSubBackend {
          * Reports that messages from the named node may have been lost, before any later message from it is delivered.
          */
         void lost(String node);
+
+        /** Reports that a node has started, failed or been removed, which may have lost messages without a trace. */
+        default void mayHaveLost() {}
     }
 
     /** Adds a listener. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
 import io.murmur.model.Slots;
+import io.murmur.protocol.pubsub.PublisherSequences;
 import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -13,21 +14,23 @@ import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the subscriptions of this node's clients, and delivers messages to them. A subscriber that may have missed a
- * message is disconnected. Channel names are byte strings, held as ISO-8859-1. Thread-safe.
+ * Records the subscriptions of this node's Redis and Java clients, and delivers messages to them. A Redis subscriber
+ * that may have missed a message is disconnected. Channel names are byte strings, held as ISO-8859-1.
+ * Thread-safe.
  */
 public final class Channels implements PubSubBackend.Listener {
 
@@ -36,8 +39,44 @@ public final class Channels implements PubSubBackend.Listener {
     /** The channels of Sentinel and of CLIENT TRACKING, whose messages this node produces itself. */
     private static final Set<String> LOCAL_CHANNELS = Set.of("+sdown", "+switch-master", "__redis__:invalidate");
 
-    private final Map<Kind, Map<String, Set<ClientSession>>> subscribers = new ConcurrentHashMap<>();
+    private final Map<Kind, Map<String, Set<Subscriber>>> subscribers = new ConcurrentHashMap<>();
     private final Consumer<Publication> broadcaster;
+
+    /** Locked until a message has been passed to the event loops, so that they get a publisher's messages in order. */
+    private final PublisherSequences sequences = new PublisherSequences();
+
+    /** Receives the messages of its subscriptions. All methods but {@link #loop} are called on that event loop. */
+    public interface Subscriber {
+
+        Executor loop();
+
+        /** Delivers a message. It is called once, even if several subscriptions match. */
+        void deliver(Publication message);
+
+        /** Reports that messages were lost, or that a node that has published messages has failed. */
+        void onLoss();
+
+        /** Reports that a loss cannot be ruled out. It is too unlikely to justify closing a connection. */
+        default void onPossibleLoss() {}
+    }
+
+    private record RedisSubscriber(ClientSession session) implements Subscriber {
+
+        @Override
+        public Executor loop() {
+            return session.loop();
+        }
+
+        @Override
+        public void deliver(Publication message) {
+            Channels.deliver(session, message);
+        }
+
+        @Override
+        public void onLoss() {
+            session.connection().kill();
+        }
+    }
 
     /**
      * Creates an empty registry.
@@ -51,26 +90,36 @@ public final class Channels implements PubSubBackend.Listener {
         }
     }
 
-    private Map<String, Set<ClientSession>> of(Kind kind) {
+    private Map<String, Set<Subscriber>> of(Kind kind) {
         return subscribers.getOrDefault(kind, Map.of());
     }
 
-    /** Subscribes a connection to a channel or pattern. */
+    /** Subscribes a Redis connection to a channel or pattern. */
     public void add(ClientSession session, Kind kind, String name) {
         session.subscriptions().add(name, kind);
-        of(kind).compute(name, (ignored, sessions) -> {
-            Set<ClientSession> all = sessions == null ? ConcurrentHashMap.newKeySet() : sessions;
-            all.add(session);
+        add(new RedisSubscriber(session), kind, name);
+    }
+
+    /** Subscribes to a channel or a valid pattern. */
+    public void add(Subscriber subscriber, Kind kind, String name) {
+        of(kind).compute(name, (ignored, existing) -> {
+            Set<Subscriber> all = existing == null ? ConcurrentHashMap.newKeySet(1) : existing;
+            all.add(subscriber);
             return all;
         });
     }
 
-    /** Unsubscribes a connection from a channel or pattern. */
+    /** Unsubscribes a Redis connection from a channel or pattern. */
     public void remove(ClientSession session, Kind kind, String name) {
         session.subscriptions().remove(name, kind);
-        of(kind).computeIfPresent(name, (ignored, sessions) -> {
-            sessions.remove(session);
-            return sessions.isEmpty() ? null : sessions;
+        remove(new RedisSubscriber(session), kind, name);
+    }
+
+    /** Unsubscribes from a channel or pattern. Messages that are already queued on the event loop still arrive. */
+    public void remove(Subscriber subscriber, Kind kind, String name) {
+        of(kind).computeIfPresent(name, (ignored, all) -> {
+            all.remove(subscriber);
+            return all.isEmpty() ? null : all;
         });
     }
 
@@ -97,45 +146,70 @@ public final class Channels implements PubSubBackend.Listener {
 
     @Override
     public void lost(String node) {
-        Set<ClientSession> affected = new HashSet<>();
-        subscribers
-                .values()
-                .forEach(byName -> byName.forEach((name, sessions) -> {
-                    if (!LOCAL_CHANNELS.contains(name)) {
-                        affected.addAll(sessions);
-                    }
-                }));
+        List<Subscriber> affected = subscribersOfOtherNodes();
         if (!affected.isEmpty()) {
             LOG.warn(
-                    "disconnecting {} subscribers that may have missed messages"
-                            + " from node {}; check that node and the network",
-                    affected.size(),
+                    "subscribers may have missed messages from node {}, so Redis subscribers are disconnected and Java"
+                            + " listeners are notified; check that node and the network",
                     node);
-            affected.forEach(session -> session.loop().execute(session.connection()::kill));
+            forEach(affected, Subscriber::onLoss);
         }
+    }
+
+    @Override
+    public void mayHaveLost() {
+        forEach(subscribersOfOtherNodes(), Subscriber::onPossibleLoss);
+    }
+
+    /** Returns the subscribers that can receive messages from other nodes, possibly with duplicates. */
+    private List<Subscriber> subscribersOfOtherNodes() {
+        List<Subscriber> all = new ArrayList<>();
+        subscribers
+                .values()
+                .forEach(byName -> byName.forEach((name, ofName) -> {
+                    if (!LOCAL_CHANNELS.contains(name)) {
+                        all.addAll(ofName);
+                    }
+                }));
+        return all;
     }
 
     /** Delivers a message to the local subscribers, and returns the number of matching subscriptions. */
     private int deliver(Publication message) {
-        Set<ClientSession> all = new LinkedHashSet<>();
-        int count = 0;
-        Set<ClientSession> channelSubscribers = of(kind(message)).getOrDefault(text(message.channel()), Set.of());
-        all.addAll(channelSubscribers);
-        count += channelSubscribers.size();
+        List<Subscriber> matching = new ArrayList<>(of(kind(message)).getOrDefault(text(message.channel()), Set.of()));
         if (!message.isSharded()) {
-            for (Map.Entry<String, Set<ClientSession>> pattern :
-                    of(Kind.PATTERN).entrySet()) {
-                if (matches(pattern.getKey(), message)) {
-                    all.addAll(pattern.getValue());
-                    count += pattern.getValue().size();
+            of(Kind.PATTERN).forEach((pattern, ofPattern) -> {
+                if (matches(pattern, message)) {
+                    matching.addAll(ofPattern);
                 }
+            });
+        }
+        if (message.origin() == null) {
+            forEach(matching, subscriber -> subscriber.deliver(message));
+            return matching.size();
+        }
+        synchronized (sequences) {
+            PublisherSequences.Arrival arrival = sequences.record(message.origin());
+            if (arrival == PublisherSequences.Arrival.AFTER_GAP) {
+                mayHaveLost();
+            }
+            if (arrival.isNew()) {
+                forEach(matching, subscriber -> subscriber.deliver(message));
+            } else if (arrival == PublisherSequences.Arrival.LATE) {
+                forEach(matching, Subscriber::onLoss);
             }
         }
-        all.stream()
-                .collect(Collectors.groupingBy(ClientSession::loop))
-                .forEach(
-                        (loop, sessions) -> loop.execute(() -> sessions.forEach(session -> deliver(session, message))));
-        return count;
+        return matching.size();
+    }
+
+    /** Runs an action once for each distinct subscriber, in one task per event loop. */
+    private static void forEach(Collection<Subscriber> all, Consumer<Subscriber> action) {
+        if (!all.isEmpty()) {
+            all.stream()
+                    .distinct()
+                    .collect(Collectors.groupingBy(Subscriber::loop))
+                    .forEach((loop, ofLoop) -> loop.execute(() -> ofLoop.forEach(action)));
+        }
     }
 
     /** Delivers a message to a connection, once per matching subscription. Call it on the connection's event loop. */

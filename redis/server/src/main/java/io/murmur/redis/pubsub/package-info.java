@@ -5,7 +5,7 @@
  *   <li>{@link io.murmur.redis.pubsub.Channels} implements publish/subscribe.
  *   <li>{@link io.murmur.redis.pubsub.KeyspaceNotifier} publishes a keyspace notification for each
  *       {@link io.murmur.redis.pubsub.KeyChange}. {@link io.murmur.redis.pubsub.NonRedisWrites} derives these from the
- *       writes of clients that do not use RESP.
+ *       writes of clients that do not use RESP, and {@link io.murmur.redis.pubsub.NodeKeyEvents} publishes them.
  *   <li>{@link io.murmur.redis.pubsub.KeyTracking} sends invalidations for client-side caching.
  *   <li>{@link io.murmur.redis.pubsub.Clients} gives access to the connected clients.
  * </ul>

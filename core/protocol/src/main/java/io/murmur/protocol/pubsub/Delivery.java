@@ -1,0 +1,16 @@
+package io.murmur.protocol.pubsub;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message or a gap for some subscriptions of one client. A gap means that they may have missed messages.
+ *
+ * @param subscriptions at most {@link ChannelFilter#MAX_COUNT} subscription ids
+ * @param message null for a gap
+ * @param origin null unless a Java client has published the message
+ */
+public record Delivery(
+        List<Long> subscriptions,
+        @Nullable TopicMessage message,
+        @Nullable MessageOrigin origin) {}

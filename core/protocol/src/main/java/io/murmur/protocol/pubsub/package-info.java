@@ -1,0 +1,8 @@
+/**
+ * Publish/subscribe between Java clients and nodes (decision 0071): the parts of its messages, and the rules that need
+ * no I/O.
+ */
+@NullMarked
+package io.murmur.protocol.pubsub;
+
+import org.jspecify.annotations.NullMarked;
