@@ -21,6 +21,8 @@ final class ListenerThreads implements Executor {
     private static final int MIN_TASKS_PER_CHECK = 10;
 
     private final ScheduledExecutorService loop;
+
+    @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // The pool grows by raising its core size.
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
             MIN_THREADS,
             Integer.MAX_VALUE,
@@ -29,6 +31,7 @@ final class ListenerThreads implements Executor {
             new LinkedBlockingQueue<>(),
             ListenerThreads::newThread,
             new ThreadPoolExecutor.DiscardPolicy());
+
     private boolean isCheckScheduled;
 
     ListenerThreads(ScheduledExecutorService loop) {

@@ -146,7 +146,7 @@ class SubscriberStateTest {
         }
     }
 
-    /** What one listener has seen. */
+    /** The events that one listener has received. */
     private static final class History {
         private final int channel;
         private boolean isActive;

@@ -1234,7 +1234,7 @@ final class Messages {
         return Combinators.combine(booleans(), bytes(100), bytes(1000)).as(TopicMessage::new);
     }
 
-    private static Arbitrary<MessageOrigin> messageOrigins() {
+    private static Arbitrary<@Nullable MessageOrigin> messageOrigins() {
         return Combinators.combine(longs(), millis()).as(MessageOrigin::new).injectNull(0.5);
     }
 
