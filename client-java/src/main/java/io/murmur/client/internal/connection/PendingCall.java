@@ -43,6 +43,7 @@ public final class PendingCall {
     private @Nullable Key keyInErrors;
     private boolean isPinnedToRegion;
     private boolean retriesUntilDeadline;
+    private boolean isRetryExpensive;
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
 
@@ -225,6 +226,16 @@ public final class PendingCall {
         return retriesUntilDeadline;
     }
 
+    /** Marks a request whose attempts would wait for each other's locks, so that an early retry only adds load. */
+    public void markRetryExpensive() {
+        isRetryExpensive = true;
+    }
+
+    /** Returns whether an attempt gets a share of the timeout, instead of a multiple of the usual latency. */
+    boolean hasLongAttempts() {
+        return prefersFirstReplica || isRetryExpensive;
+    }
+
     /** Lets this request exceed the client's in-flight limit. */
     public void markUrgent() {
         isUrgent = true;
@@ -334,7 +345,7 @@ public final class PendingCall {
      * stalled. Requests without a key are excluded, because they address one particular node.
      */
     boolean expectsQuickReply() {
-        return key != null && !prefersFirstReplica && !hasLargeValue;
+        return key != null && !hasLongAttempts() && !hasLargeValue;
     }
 
     boolean isLate(long nowNanos) {

@@ -305,7 +305,7 @@ public final class Router implements Link.Listener {
      */
     private long attemptTimeoutNanos(PendingCall call, long leftNanos) {
         long share = leftNanos / ATTEMPT_TIME_DIVISOR;
-        long baseTimeoutNanos = call.prefersFirstReplica()
+        long baseTimeoutNanos = call.hasLongAttempts()
                 ? share
                 : Math.min(share, latencies.lateAfterNanos() << Math.min(call.attempts(), 8));
         return Math.min(leftNanos, Math.max(baseTimeoutNanos, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
@@ -383,7 +383,9 @@ public final class Router implements Link.Listener {
         boolean hasFailed = (reply instanceof ClientReply.One one && one.result() instanceof Failed)
                 || (reply instanceof ClientReply.Many many
                         && many.results().stream().anyMatch(Failed.class::isInstance));
-        if (!hasFailed && !call.isDone() && !call.isAtomic()) {
+        // The completion record gives every later attempt of a commit the same outcome.
+        boolean isCommitted = reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Committed;
+        if (!hasFailed && !call.isDone() && (!call.isAtomic() || isCommitted)) {
             complete(call, reply);
         }
     }

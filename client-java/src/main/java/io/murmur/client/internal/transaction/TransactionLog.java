@@ -72,11 +72,6 @@ final class TransactionLog {
         return hasWrites;
     }
 
-    /** Returns the size of the encoded steps, at most. */
-    long bytes() {
-        return bytes;
-    }
-
     private KeyLog logOf(Key key) {
         return keys.computeIfAbsent(key, ignored -> new KeyLog());
     }

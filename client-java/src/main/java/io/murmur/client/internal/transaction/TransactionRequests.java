@@ -17,7 +17,6 @@ import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.ClientRequest.OneKey;
 import io.murmur.protocol.ClientRequest.Step;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.wire.MessageCodec;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -98,19 +97,18 @@ final class TransactionRequests {
     /**
      * Sends a {@link ClientRequest.Commit} until it has an outcome or times out. Returns the operation that has
      * conflicted, or null if there was no conflict.
-     *
-     * @param bytes the size of the steps
      */
     @Nullable
-    OneKey commit(List<Step> steps, long bytes, @Nullable CommitId commitId) {
+    OneKey commit(List<Step> steps, @Nullable CommitId commitId) {
         Key shared = ticket.key() != null ? ticket.key() : firstViewKey(steps);
         PendingCall call = requests.call(
                 shared != null ? shared : steps.get(0).request().key(),
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.Commit(id, epoch, deadline, steps, level, commitId, origin),
                 commitId != null,
-                steps.size() > MAX_QUICK_OPERATIONS || bytes > MessageCodec.MAX_UNCHUNKED_BYTES,
+                false,
                 options);
+        call.markRetryExpensive();
         if (shared != null) {
             // The commits for a busy key form batches at one node.
             call.shareCoordinator();

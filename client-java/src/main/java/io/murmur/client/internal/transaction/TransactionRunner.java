@@ -126,7 +126,7 @@ public final class TransactionRunner {
 
         private boolean validate(TransactionLog log) {
             List<Step> steps = log.observedSteps();
-            return isAccepted(steps.isEmpty() ? null : sender.commit(steps, log.bytes(), null));
+            return isAccepted(steps.isEmpty() ? null : sender.commit(steps, null));
         }
 
         private boolean commit(TransactionLog log) {
@@ -136,7 +136,7 @@ public final class TransactionRunner {
                     : new CommitId(last.session(), last.sequence() + 1);
             OneKey conflict;
             try {
-                conflict = sender.commit(log.steps(), log.bytes(), id);
+                conflict = sender.commit(log.steps(), id);
             } finally {
                 idleSessions.addFirst(id);
             }
