@@ -260,7 +260,7 @@ public final class QueueWorkload extends AbstractWorkload {
                 receive(client, queue, 10, messages -> {
                     if (queue.equals(QUEUE)) {
                         messages.forEach(message -> acknowledge(client, message));
-                    } else {
+                    } else if (!messages.isEmpty()) {
                         call(client, queue, ViewOperation.of(Opcode.QUEUE_ACKNOWLEDGE, messages), ignored -> {});
                     }
                     later(client, () -> drain(client, queue));

@@ -1,5 +1,6 @@
 package io.murmur.client.internal.view;
 
+import java.util.concurrent.locks.LockSupport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,7 +45,7 @@ class CallCombinerTest {
         Thread thread = new Thread(result);
         thread.start();
         while (!thread.getState().toString().endsWith("WAITING") && !result.isDone()) {
-            Thread.yield();
+            LockSupport.parkNanos(1_000_000);
         }
         return result;
     }

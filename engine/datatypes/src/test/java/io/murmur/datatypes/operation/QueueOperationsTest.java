@@ -189,6 +189,13 @@ class QueueOperationsTest {
         return EmptyQueues.isUnused(requireNonNull(cell), nowMillis + millis);
     }
 
+    @Test
+    void rejectsNewOperationsUntilTheUpgradeIsFinalized() {
+        Arguments delayed = new Arguments(ViewOperation.of(Opcode.QUEUE_SEND_DELAYED, List.of()));
+
+        assertThatThrownBy(() -> delayed.requireSupport(ClusterVersion.V4)).hasMessageContaining("finalize");
+    }
+
     private void setHistory(StreamHistory history) {
         change(stream -> {
             stream.setHistory(history);
