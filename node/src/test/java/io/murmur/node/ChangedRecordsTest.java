@@ -102,7 +102,7 @@ class ChangedRecordsTest {
         current.addAll(List.of(new New(3, "c"), new New(2, "b")));
         old.add(new Old(1));
 
-        old.sort(Comparator.comparing(Old::id));
+        old.sort(Comparator.comparingInt(Old::id));
         old.replaceAll(element -> new Old(element.id() * 10));
 
         assertThat(list(current)).containsExactly(new New(10, null), new New(20, "b"), new New(30, "c"));

@@ -38,12 +38,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An old version of an application changes the values of a new one. The digit in a class name is its version. */
-@SuppressWarnings({"NullAway", "UnusedVariable", "JdkObsolete"})
+@SuppressWarnings({"NullAway", "UnusedVariable", "UnusedNestedClass", "JdkObsolete"})
 class UnknownPropertiesTest {
 
     private static final Codec<Object> OBJECTS = Codec.javaSerialization(UnknownPropertiesTest.class.getClassLoader());
 
-    private enum Format {
+    enum Format {
         JACKSON_2,
         JACKSON_3,
         JAVA;

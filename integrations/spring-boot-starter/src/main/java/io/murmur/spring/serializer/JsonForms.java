@@ -319,7 +319,7 @@ final class JsonForms {
 
     private static @Nullable Object[] withDefaults(@Nullable Object[] values, Class<?>[] types) {
         for (int i = 0; i < values.length; i++) {
-            if (values[i] == Creator.MISSING) {
+            if (Creator.MISSING.equals(values[i])) {
                 values[i] =
                         types[i] == Optional.class ? Optional.empty() : Array.get(Array.newInstance(types[i], 1), 0);
             }
@@ -330,7 +330,7 @@ final class JsonForms {
     private static Object fill(Object instance, List<Field> fields, @Nullable Object[] values)
             throws IllegalAccessException {
         for (int i = 0; i < values.length; i++) {
-            if (values[i] != Creator.MISSING) {
+            if (!Creator.MISSING.equals(values[i])) {
                 fields.get(i).set(instance, values[i]);
             }
         }

@@ -236,7 +236,7 @@ final class JsonSerializer implements Codec<Object> {
                 hasUnknown = true;
                 in.skipChildren();
             } else {
-                expect(values[index] == Creator.MISSING);
+                expect(Creator.MISSING.equals(values[index]));
                 values[index] = read(in, object.fields().get(index).getType());
                 missing--;
             }
