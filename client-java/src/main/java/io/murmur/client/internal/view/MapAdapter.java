@@ -55,7 +55,10 @@ final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<
 
     @Override
     public boolean replace(F field, V expected, V value) {
-        return view.compareAndSet(field, expected, value);
+        Objects.requireNonNull(value, "value");
+        return view.fieldCodec().accepts(field)
+                && view.valueCodec().accepts(expected)
+                && view.compareAndSet(field, expected, value);
     }
 
     @Override
