@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -228,6 +229,34 @@ class BoundedCacheTest {
                 paged.receive(100, Duration.ZERO).forEach(message -> received.add(message.body()));
             }
             assertThat(received).isEqualTo(jobs);
+        }
+    }
+
+    /** Listing the slot takes several pages, because of both its queues and its large values. */
+    @Test
+    @Tag("soak")
+    void thousandsOfQueuesInOneLargeSlotSurviveFlood() throws Exception {
+        int count = 2_500;
+        try (TestCluster cluster = started(CacheOptions.defaults());
+                MurmurClient client = cluster.client()) {
+            Cache<String, String> cache = TestCluster.strings(client);
+            List<QueueView<String>> queues = IntStream.range(0, count)
+                    .mapToObj(number -> cache.queueView("{jobs}" + number, Codec.string(), Duration.ofMinutes(1)))
+                    .toList();
+            queues.forEach(queue -> queue.send("job"));
+            IntStream.range(0, 12).forEach(key -> cache.put("{jobs}large-" + key, "x".repeat(500_000), QUORUM));
+            // More values than queues, so that they are evicted by age.
+            for (int batch = 0; batch < 16; batch++) {
+                cache.putAll(IntStream.range(500 * batch, 500 * (batch + 1))
+                        .boxed()
+                        .collect(Collectors.toMap(key -> "{jobs}value-" + key, key -> "value")));
+            }
+
+            client.alterCache(
+                    "default", CacheOptions.defaults().maxEntries(2 * count).eviction(CacheOptions.Eviction.LRU));
+            Await.until("the cache is within its size limit", () -> Iterables.size(cache.keys()) <= 2 * count);
+
+            assertThat(queues).allMatch(queue -> queue.size() == 1);
         }
     }
 

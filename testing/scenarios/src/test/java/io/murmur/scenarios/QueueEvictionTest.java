@@ -51,7 +51,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -256,30 +255,6 @@ class QueueEvictionTest {
 
         assertThat(cluster.isStored(oldest)).isFalse();
         assertThat(cluster.atomicOperations()).isBetween(1L, 9L);
-    }
-
-    /** The slot takes several pages, because of both its queues and its other values. */
-    @Test
-    @Tag("soak")
-    void keepsThousandsOfQueuesInOneLargeSlot() {
-        int count = 2_500;
-        Cluster cluster = new Cluster(Mutant.NONE, 3, 1, Eviction.LRU, count + 50);
-        List<Key> queues = IntStream.range(0, count)
-                .mapToObj(n -> Key.of(CACHE, "{jobs}queue-" + n))
-                .toList();
-        queues.forEach(queue -> cluster.write(queue, cluster.oldCell(queue()), cluster.replicas));
-        for (int n = 0; n < 10; n++) {
-            cluster.write(
-                    Key.of(CACHE, "{jobs}large-" + n),
-                    new Cell.Live(cluster.version(Duration.ZERO), Cell.NEVER, TypedValue.string(new byte[500_000])),
-                    cluster.replicas);
-        }
-
-        cluster.flood(count + 100, cluster.replicas);
-        cluster.world.run(Duration.ofSeconds(20));
-
-        assertThat(cluster.isStored(cluster.rangeTombstone())).isTrue();
-        assertThat(queues).allMatch(cluster::isStored);
     }
 
     /** Returns a stream with one message. */
