@@ -199,6 +199,7 @@ class CollectionContractsTest {
     }
 
     /** Converts a test or suite of JUnit 3. */
+    @SuppressWarnings("JdkObsolete") // Guava builds suites of JUnit 3.
     private static DynamicNode convert(junit.framework.Test test) {
         return test instanceof TestSuite suite
                 ? DynamicContainer.dynamicContainer(

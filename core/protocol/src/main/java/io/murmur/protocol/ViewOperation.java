@@ -3,6 +3,7 @@ package io.murmur.protocol;
 import io.murmur.model.ring.ClusterVersion;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An operation on the hash, set, sorted set, list or stream of one key. An absent key is an empty collection.
@@ -280,5 +281,17 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
     public static ViewOperation of(Opcode type, List<ViewElement> elements, long... parameters) {
         return new ViewOperation(
                 type, elements, Arrays.stream(parameters).boxed().toList());
+    }
+
+    /** Returns the parameter that stands for a constant, which is its position. */
+    public static <E extends Enum<E>> int codeOf(E constant) {
+        return Arrays.asList(constant.getDeclaringClass().getEnumConstants()).indexOf(constant);
+    }
+
+    /** Returns the constant that a parameter stands for; empty if there is none. */
+    public <E extends Enum<E>> Optional<E> constant(int index, Class<E> enumType) {
+        E[] constants = enumType.getEnumConstants();
+        long code = parameters.get(index);
+        return code >= 0 && code < constants.length ? Optional.of(constants[(int) code]) : Optional.empty();
     }
 }

@@ -2871,7 +2871,7 @@ enum Mutant {
                 ViewOperation unconditional = ViewOperation.of(
                         it.operation().type(),
                         it.operation().elements(),
-                        ViewOperation.FieldCondition.PRESENT.ordinal(),
+                        ViewOperation.codeOf(ViewOperation.FieldCondition.PRESENT),
                         it.operation().parameters().getLast());
                 return rewritten(it, unconditional, it.origin());
             }

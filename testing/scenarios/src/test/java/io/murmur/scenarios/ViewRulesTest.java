@@ -200,7 +200,7 @@ class ViewRulesTest {
         ViewOperation store = ViewOperation.of(
                 Opcode.SET_STORE,
                 Collections.nCopies(2, ViewElement.named(SingleKeyClient.KEY.bytes())),
-                ViewOperation.Combination.DIFFERENCE.ordinal());
+                ViewOperation.codeOf(ViewOperation.Combination.DIFFERENCE));
         run(client, fill);
         IdempotencyKey origin = client.newOrigin();
         assertThat(client.attempt(store, origin)).isInstanceOf(Elements.class);
@@ -225,7 +225,7 @@ class ViewRulesTest {
         ViewOperation replace = ViewOperation.of(
                 Opcode.MAP_EXCHANGE,
                 List.of(new ViewElement(expected.name(), new byte[0], 0), expected),
-                ViewOperation.FieldCondition.EQUAL.ordinal(),
+                ViewOperation.codeOf(ViewOperation.FieldCondition.EQUAL),
                 AtomicOperation.TTL_KEEP);
         client.advance(Duration.ofSeconds(1));
         run(client, ViewOperation.of(Opcode.MAP_SIZE, List.of()));

@@ -13,6 +13,7 @@ import io.murmur.protocol.ViewElement;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the elements of a view, and reports invalid data as a bad request. Thread-safe. */
@@ -44,17 +45,15 @@ public final class CheckedCodec<T> {
                 key, role, RememberingCodec.ofNames(Objects.requireNonNull(codec, role + "Codec"), key));
     }
 
-    /** Returns whether an argument of a {@code java.util} query could be an element. */
+    /** Returns the argument of a {@code java.util} query as an element; empty if it is null or cannot be encoded. */
     @SuppressWarnings("unchecked")
-    boolean accepts(@Nullable Object candidate) {
-        if (candidate == null) {
-            return false;
-        }
+    Optional<T> cast(@Nullable Object candidate) {
+        Optional<T> element = Optional.ofNullable((T) candidate);
         try {
-            encode((T) candidate);
-            return true;
+            element.ifPresent(this::encode);
+            return element;
         } catch (InvalidRequestException e) {
-            return false;
+            return Optional.empty();
         }
     }
 

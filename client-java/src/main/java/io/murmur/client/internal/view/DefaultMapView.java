@@ -11,6 +11,7 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.FieldCondition;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.time.Duration;
@@ -158,10 +159,9 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
     }
 
     private static byte @Nullable [] read(ViewRequests sender, byte[] name) {
-        return sender.elements(Opcode.MAP_GET, List.of(ViewElement.named(name)))
-                .findFirst()
-                .map(ViewElement::value)
-                .orElse(null);
+        List<ViewElement> found =
+                sender.execute(Opcode.MAP_GET, List.of(ViewElement.named(name))).elements();
+        return found.isEmpty() ? null : found.get(0).value();
     }
 
     /** Changes a field if it has the expected bytes, and keeps its TTL. Null stands for an absent field. */
@@ -244,7 +244,7 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
 
     private static Elements exchange(
             ViewRequests sender, FieldCondition condition, List<ViewElement> elements, long wireTtl) {
-        return sender.execute(Opcode.MAP_EXCHANGE, elements, condition.ordinal(), wireTtl);
+        return sender.execute(Opcode.MAP_EXCHANGE, elements, ViewOperation.codeOf(condition), wireTtl);
     }
 
     private static long millis(Duration ttl) {

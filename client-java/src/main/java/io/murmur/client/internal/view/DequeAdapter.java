@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.murmur.client.ListView#asDeque}. */
-@SuppressWarnings("unchecked") // The codec checks the type of a query's argument.
 final class DequeAdapter<E> extends AbstractQueue<E> implements BlockingDeque<E> {
     private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
@@ -80,7 +79,7 @@ final class DequeAdapter<E> extends AbstractQueue<E> implements BlockingDeque<E>
 
     @Override
     public boolean removeFirstOccurrence(@Nullable Object element) {
-        return view.codec().accepts(element) && view.removeFirstOccurrence((E) element);
+        return view.codec().cast(element).map(view::removeFirstOccurrence).orElse(false);
     }
 
     @Override
@@ -136,7 +135,7 @@ final class DequeAdapter<E> extends AbstractQueue<E> implements BlockingDeque<E>
 
     @Override
     public boolean removeLastOccurrence(@Nullable Object element) {
-        return view.codec().accepts(element) && view.removeLastOccurrence((E) element);
+        return view.codec().cast(element).map(view::removeLastOccurrence).orElse(false);
     }
 
     @Override

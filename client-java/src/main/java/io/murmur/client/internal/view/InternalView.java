@@ -24,7 +24,7 @@ public interface InternalView extends CollectionView {
 
     @Override
     default void clear() {
-        requests().execute(Opcode.COLLECTION_CLEAR, List.of(), dataType().ordinal());
+        requests().execute(Opcode.COLLECTION_CLEAR, List.of(), ViewOperation.codeOf(dataType()));
     }
 
     @Override
@@ -38,13 +38,12 @@ public interface InternalView extends CollectionView {
     }
 
     private boolean setTtl(long wireTtl) {
-        return requests().number(Opcode.COLLECTION_EXPIRE, List.of(), dataType().ordinal(), wireTtl) > 0;
+        return requests().number(Opcode.COLLECTION_EXPIRE, List.of(), ViewOperation.codeOf(dataType()), wireTtl) > 0;
     }
 
     @Override
     default TtlResult ttl() {
-        return ttlResult(
-                requests().number(Opcode.COLLECTION_TTL, List.of(), dataType().ordinal()));
+        return ttlResult(requests().number(Opcode.COLLECTION_TTL, List.of(), ViewOperation.codeOf(dataType())));
     }
 
     /** Converts the result of {@link Opcode#COLLECTION_TTL} or {@link Opcode#MAP_TTL}. */

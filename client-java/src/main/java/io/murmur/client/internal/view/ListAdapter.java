@@ -15,7 +15,6 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.murmur.client.ListView#asList}. */
-@SuppressWarnings("unchecked") // The codec checks the type of a query's argument.
 final class ListAdapter<E> extends AbstractList<E> {
     private final DefaultListView<E> view;
 
@@ -40,14 +39,18 @@ final class ListAdapter<E> extends AbstractList<E> {
 
     @Override
     public int indexOf(@Nullable Object element) {
-        return view.codec().accepts(element) ? (int) view.indexOf((E) element).orElse(-1) : -1;
+        return view.codec()
+                .cast(element)
+                .map(found -> (int) view.indexOf(found).orElse(-1))
+                .orElse(-1);
     }
 
     @Override
     public int lastIndexOf(@Nullable Object element) {
-        return view.codec().accepts(element)
-                ? (int) view.lastIndexOf((E) element).orElse(-1)
-                : -1;
+        return view.codec()
+                .cast(element)
+                .map(found -> (int) view.lastIndexOf(found).orElse(-1))
+                .orElse(-1);
     }
 
     @Override
@@ -100,7 +103,7 @@ final class ListAdapter<E> extends AbstractList<E> {
 
     @Override
     public boolean remove(@Nullable Object element) {
-        return view.codec().accepts(element) && view.removeFirstOccurrence((E) element);
+        return view.codec().cast(element).map(view::removeFirstOccurrence).orElse(false);
     }
 
     @Override

@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.murmur.client.MapView#asMap}. */
-@SuppressWarnings("unchecked") // The codecs check the type of a query's argument.
 final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<F, V> {
     private final DefaultMapView<F, V> view;
 
@@ -25,12 +24,12 @@ final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<
 
     @Override
     public boolean containsKey(@Nullable Object field) {
-        return view.fieldCodec().accepts(field) && view.contains((F) field);
+        return view.fieldCodec().cast(field).map(view::contains).orElse(false);
     }
 
     @Override
     public @Nullable V get(@Nullable Object field) {
-        return view.fieldCodec().accepts(field) ? view.get((F) field).orElse(null) : null;
+        return view.fieldCodec().cast(field).flatMap(view::get).orElse(null);
     }
 
     @Override
@@ -56,8 +55,8 @@ final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<
     @Override
     public boolean replace(F field, V expected, V value) {
         Objects.requireNonNull(value, "value");
-        return view.fieldCodec().accepts(field)
-                && view.valueCodec().accepts(expected)
+        return view.fieldCodec().cast(field).isPresent()
+                && view.valueCodec().cast(expected).isPresent()
                 && view.compareAndSet(field, expected, value);
     }
 
@@ -87,14 +86,15 @@ final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<
 
     @Override
     public @Nullable V remove(@Nullable Object field) {
-        return view.fieldCodec().accepts(field) ? view.getAndRemove((F) field).orElse(null) : null;
+        return view.fieldCodec().cast(field).flatMap(view::getAndRemove).orElse(null);
     }
 
     @Override
     public boolean remove(@Nullable Object field, @Nullable Object expected) {
-        return view.fieldCodec().accepts(field)
-                && view.valueCodec().accepts(expected)
-                && view.compareAndRemove((F) field, (V) expected);
+        return view.fieldCodec()
+                .cast(field)
+                .flatMap(name -> view.valueCodec().cast(expected).filter(value -> view.compareAndRemove(name, value)))
+                .isPresent();
     }
 
     @Override
@@ -113,7 +113,7 @@ final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<
 
             @Override
             public boolean remove(@Nullable Object field) {
-                return view.fieldCodec().accepts(field) && view.remove((F) field);
+                return view.fieldCodec().cast(field).map(view::remove).orElse(false);
             }
         };
     }
@@ -170,7 +170,7 @@ final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<
                         && MapAdapter.this.remove(entry.getKey(), entry.getValue());
             }
 
-            /** Keeps an entry whose value has changed since the filter has seen it. */
+            // Keeps an entry whose value has changed since the filter has seen it.
             @Override
             public boolean removeIf(Predicate<? super Entry<F, V>> filter) {
                 boolean hasRemoved = false;

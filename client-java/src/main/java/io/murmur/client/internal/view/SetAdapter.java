@@ -10,7 +10,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.murmur.client.SetView#asSet}. */
-@SuppressWarnings("unchecked") // The codec checks the type of a query's argument.
 final class SetAdapter<E> extends RemoteSet<E> {
     private final DefaultSetView<E> view;
 
@@ -26,7 +25,7 @@ final class SetAdapter<E> extends RemoteSet<E> {
 
     @Override
     public boolean contains(@Nullable Object member) {
-        return view.codec().accepts(member) && view.contains((E) member);
+        return view.codec().cast(member).map(view::contains).orElse(false);
     }
 
     @Override
@@ -41,13 +40,16 @@ final class SetAdapter<E> extends RemoteSet<E> {
 
     @Override
     public boolean remove(@Nullable Object member) {
-        return view.codec().accepts(member) && view.remove((E) member);
+        return view.codec().cast(member).map(view::remove).orElse(false);
     }
 
     @Override
     public boolean removeAll(Collection<?> members) {
-        return change(Opcode.SET_REMOVE, (List<E>)
-                members.stream().filter(view.codec()::accepts).toList());
+        return change(
+                Opcode.SET_REMOVE,
+                members.stream()
+                        .flatMap(member -> view.codec().cast(member).stream())
+                        .toList());
     }
 
     @Override

@@ -57,7 +57,7 @@ final class SetAlgebra {
     /** Returns the members of the result. */
     List<ViewElement> read() {
         if (canRunOnNode()) {
-            Elements result = own.execute(Opcode.SET_COMBINE, keys(), combination.ordinal());
+            Elements result = own.execute(Opcode.SET_COMBINE, keys(), ViewOperation.codeOf(combination));
             if (result.number() != ViewOperation.TOO_LARGE) {
                 return result.elements();
             }
@@ -68,12 +68,12 @@ final class SetAlgebra {
     /** Replaces the view's set with the result. */
     void store() {
         if (canRunOnNode()) {
-            own.execute(Opcode.SET_STORE, keys(), combination.ordinal());
+            own.execute(Opcode.SET_STORE, keys(), ViewOperation.codeOf(combination));
             return;
         }
         inTransaction(target -> {
             List<ViewElement> members = members(target);
-            target.execute(Opcode.COLLECTION_CLEAR, List.of(), DataType.SET.ordinal());
+            target.execute(Opcode.COLLECTION_CLEAR, List.of(), ViewOperation.codeOf(DataType.SET));
             ViewRequests.split(members).forEach(part -> target.execute(Opcode.SET_ADD, part));
             return members;
         });
@@ -137,6 +137,7 @@ final class SetAlgebra {
         return members;
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // Each buffer wraps a whole array.
     private static List<ViewElement> elementsOf(Set<ByteBuffer> members) {
         return members.stream().map(member -> ViewElement.named(member.array())).toList();
     }

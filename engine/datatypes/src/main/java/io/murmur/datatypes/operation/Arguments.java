@@ -30,7 +30,7 @@ record Arguments(ViewOperation operation) {
             case SORTED_SET -> DataType.SORTED_SET;
             case QUEUE -> DataType.STREAM;
             case LIST -> DataType.LIST;
-            case ANY -> DataType.values()[(int) parameter(0, DataType.HASH.ordinal(), DataType.STREAM.ordinal())];
+            case ANY -> constant(0, DataType.class);
         };
     }
 
@@ -77,6 +77,13 @@ record Arguments(ViewOperation operation) {
     /** Returns the requested number of elements. */
     int count() {
         return (int) parameter(0, 1, ViewOperation.MAX_ELEMENTS);
+    }
+
+    <E extends Enum<E>> E constant(int index, Class<E> enumType) {
+        return operation
+                .constant(index, enumType)
+                .orElseThrow(() -> new InvalidOperationException(
+                        "parameter " + index + " of " + type() + " is not a " + enumType.getSimpleName()));
     }
 
     boolean flag(int index) {

@@ -16,6 +16,9 @@ final class CollectionOperations {
 
     static Update<Result> apply(Cell.@Nullable Live current, Arguments arguments, long nowMillis) {
         DataType expected = arguments.dataType();
+        if (expected == DataType.STRING) {
+            throw new InvalidOperationException("a string has no view");
+        }
         if (current != null && DataType.of(current.value()) != expected) {
             throw new WrongTypeException();
         }

@@ -83,7 +83,6 @@ final class CombinationTask implements CommitCoordinator.Task {
     /** Returns why a request is invalid for any stored values, or null if it may be valid. */
     static @Nullable Failure rejection(ClientRequest.View request, QuorumSettings settings) {
         List<ViewElement> keys = request.operation().elements();
-        long combination = request.operation().parameters().getFirst();
         if (request.level() == null || !request.level().isSerial()) {
             return new Failure.BadRequest("combining sets needs level SERIAL or LOCAL_SERIAL");
         }
@@ -92,8 +91,8 @@ final class CombinationTask implements CommitCoordinator.Task {
                         .anyMatch(key -> key.name().length > settings.limits().maxKeyBytes())) {
             return new Failure.BadRequest("combining sets needs at least one key, each within limits.max-key-bytes");
         }
-        return combination < 0 || combination >= Combination.values().length
-                ? new Failure.BadRequest("unknown combination of sets: " + combination)
+        return request.operation().constant(0, Combination.class).isEmpty()
+                ? new Failure.BadRequest("unknown combination of sets")
                 : CallLimits.rejection(request.timeToLiveMillis());
     }
 
@@ -200,8 +199,8 @@ final class CombinationTask implements CommitCoordinator.Task {
     private SetCombiner resume(TransactionRun run) {
         List<Source> current = sourceKeys.stream().map(key -> source(run, key)).toList();
         if (combiner == null || !valuesOf(current).equals(valuesOf(sources))) {
-            Combination combination = Combination.values()[
-                    request.operation().parameters().getFirst().intValue()];
+            Combination combination =
+                    request.operation().constant(0, Combination.class).orElseThrow();
             combiner = new SetCombiner(
                     combination, current, MemberSet.empty(executor.pages(request.key())), executor, run.wallMillis());
             sources = current;

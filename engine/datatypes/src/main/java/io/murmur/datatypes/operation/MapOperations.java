@@ -95,8 +95,7 @@ final class MapOperations {
     }
 
     private Elements exchange(ViewElement next) {
-        FieldCondition[] conditions = FieldCondition.values();
-        FieldCondition condition = conditions[(int) arguments.parameter(0, 0, conditions.length - 1)];
+        FieldCondition condition = arguments.constant(0, FieldCondition.class);
         HashFields.Field previous = hash.get(Arguments.nameOf(next));
         boolean isMet = switch (condition) {
             case ALWAYS -> true;

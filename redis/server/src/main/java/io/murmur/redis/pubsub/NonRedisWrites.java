@@ -100,8 +100,7 @@ public final class NonRedisWrites {
             case SET_ADD -> "sadd";
             case SET_REMOVE -> "srem";
             case SET_STORE ->
-                switch (Combination.values()[
-                        view.operation().parameters().getFirst().intValue()]) {
+                switch (view.operation().constant(0, Combination.class).orElseThrow()) {
                     case UNION -> "sunionstore";
                     case INTERSECTION -> "sinterstore";
                     case DIFFERENCE -> "sdiffstore";
