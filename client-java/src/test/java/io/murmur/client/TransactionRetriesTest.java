@@ -10,6 +10,7 @@ import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -86,23 +87,31 @@ class TransactionRetriesTest {
 
     @Test
     @Tag("soak") // The first attempt is late after a third of the timeout.
-    void acceptsTheLateCommitOfAnEarlierAttemptButNotItsConflict() {
-        List<Runnable> held = new CopyOnWriteArrayList<>();
-        FakeNode.Reaction releaseHeld = (request, peer) -> held.remove(0).run();
+    void acceptsTheLateSuccessOfTheFirstAttempt() {
+        CompletableFuture<Boolean> retried = new CompletableFuture<>();
         onCommits(
-                (request, peer) -> held.add(() ->
-                        peer.channel().eventLoop().execute(() -> reply(CONFLICT).handle(request, peer))),
                 (request, peer) -> {
-                    held.add(() -> peer.channel()
-                            .eventLoop()
-                            .execute(() -> reply(COMMITTED).handle(request, peer)));
-                    releaseHeld.handle(request, peer);
+                    var unused = retried.thenRunAsync(
+                            () -> reply(COMMITTED).handle(request, peer),
+                            peer.channel().eventLoop());
                 },
-                releaseHeld,
-                FakeNode.silence());
+                (request, peer) -> retried.complete(true));
 
-        write(RequestOptions.defaults().timeout(Duration.ofSeconds(15)));
+        write(RequestOptions.defaults());
 
         assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    @Tag("soak") // It waits for the timeout.
+    void retriesASlowCommitOnlyOnce() {
+        onCommits(FakeNode.silence());
+
+        assertThatThrownBy(() -> write(RequestOptions.defaults()))
+                .isInstanceOfSatisfying(
+                        RequestTimeoutException.class,
+                        e -> assertThat(e.effect()).isEqualTo(Effect.UNKNOWN));
+
+        assertThat(commits).hasSize(2);
     }
 }

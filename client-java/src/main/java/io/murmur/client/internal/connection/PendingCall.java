@@ -44,6 +44,7 @@ public final class PendingCall {
     private boolean isPinnedToRegion;
     private boolean retriesUntilDeadline;
     private boolean isRetryExpensive;
+    private boolean hasOverdueAttempt;
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
 
@@ -226,9 +227,25 @@ public final class PendingCall {
         return retriesUntilDeadline;
     }
 
-    /** Marks a request whose attempts would wait for each other's locks, so that an early retry only adds load. */
+    /**
+     * Marks a request whose attempts wait for each other's locks, so that retrying slow ones would keep overloaded nodes
+     * from recovering. Such a retry happens late, at most once, and is never exempt from the retry budget.
+     */
     public void markRetryExpensive() {
         isRetryExpensive = true;
+    }
+
+    boolean isRetryExpensive() {
+        return isRetryExpensive;
+    }
+
+    /** Returns whether the request may be sent again while its latest attempt is still in flight. */
+    boolean mayOvertakeAttempt() {
+        return !(isRetryExpensive && hasOverdueAttempt);
+    }
+
+    void markAttemptOverdue() {
+        hasOverdueAttempt = true;
     }
 
     /** Returns whether an attempt gets a share of the timeout, instead of a multiple of the usual latency. */

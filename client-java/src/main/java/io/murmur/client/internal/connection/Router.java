@@ -433,7 +433,8 @@ public final class Router implements Link.Listener {
         // These failures are detected before any work is done, so a retry adds almost no load.
         boolean isCheap = isDrift || failure instanceof Failure.Unavailable || failure instanceof Failure.StaleRing;
         // A retry without enough time for a reply would only turn a known outcome into an unknown one.
-        if (backoffNanos == RetryBackoff.NEVER || !mayRetry(call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap)) {
+        if (backoffNanos == RetryBackoff.NEVER
+                || !mayRetry(call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap || call.retriesUntilDeadline())) {
             complete(call, reply);
         } else if (backoffNanos == 0) {
             route(call);
@@ -448,9 +449,8 @@ public final class Router implements Link.Listener {
      * @param isFree whether the retry cannot worsen an overload, and so bypasses the retry budget
      */
     private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
-        boolean isAllowed = !closed
-                && call.nanosLeft(clock.monotonicNanos()) > afterNanos
-                && (isFree || call.retriesUntilDeadline() || retryBudget.tryAcquire());
+        boolean isAllowed =
+                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.tryAcquire());
         if (isAllowed) {
             retries.incrementAndGet();
         }
@@ -570,9 +570,11 @@ public final class Router implements Link.Listener {
         call.markOutcomeUnknown();
         ClientReply failure = call.lastFailure();
         // A node that replies to other requests may just be overloaded, so the retry budget applies.
+        boolean isFree = link.isSilentSince(call) || (call.retriesUntilDeadline() && !call.isRetryExpensive());
         if (call.isDone()) {
             link.markOverdue(call);
-        } else if (mayRetry(call, 0, link.isSilentSince(call))) {
+        } else if (call.mayOvertakeAttempt() && mayRetry(call, 0, isFree)) {
+            call.markAttemptOverdue();
             link.markOverdue(call);
             route(call);
         } else if (call.nanosLeft(now) > 0) {
