@@ -26,8 +26,8 @@ import org.springframework.session.ReactiveFindByIndexNameSessionRepository;
  * thread-safe.
  *
  * <p>A value that this version of the application cannot decode may belong to another version that is still running.
- * It is never replaced or removed. A new value is stored beside it under a numbered key, and each version uses the
- * first value that it can decode.
+ * Setting the attribute does not replace it. The new value is stored beside it under a numbered key, and each version
+ * uses the first value that it can decode. Removing an attribute removes all its values, because that may be a logout.
  */
 final class SessionAttributes {
 
@@ -41,7 +41,7 @@ final class SessionAttributes {
             FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME,
             ReactiveFindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME);
 
-    /** The exceptions to the rule above: a login or a logout applies to all versions, and keeps nothing stored. */
+    /** Setting one of these attributes replaces it for all versions, and keeps no field of the previous user. */
     private static final List<String> LOGIN_NAMES = Stream.concat(
                     USER_INDEX_NAMES.stream(), Stream.of("SPRING_SECURITY_CONTEXT"))
             .toList();
@@ -55,7 +55,7 @@ final class SessionAttributes {
 
     private final Set<String> assignedNames = new HashSet<>();
 
-    /** A value that is set after a removal is not a changed copy of the stored one. */
+    /** Nothing that is stored for these attributes is kept, even if they have been set again. */
     private final Set<String> removedNames = new HashSet<>();
 
     SessionAttributes(Codec<Object> codec) {
@@ -101,36 +101,36 @@ final class SessionAttributes {
     Map<String, Optional<byte[]>> changes(Map<String, byte[]> stored) {
         Map<String, Optional<byte[]>> changes = new HashMap<>();
         for (String name : assignedNames) {
-            Optional<Object> value = get(name, stored);
-            if (value.isPresent()) {
-                addAssignment(name, value.get(), stored, changes);
-            } else {
-                Stream<String> keys = LOGIN_NAMES.contains(name)
-                        ? keysOf(name, stored)
-                        : decode(name, stored, failure -> {}).map(Decoded::key);
-                keys.forEach(key -> changes.put(key, Optional.empty()));
+            if (removedNames.contains(name)) {
+                keysOf(name, stored).forEach(key -> changes.put(key, Optional.empty()));
             }
+            get(name, stored).ifPresent(value -> addAssignment(name, value, stored, changes));
         }
+        changes.entrySet()
+                .removeIf(change -> Arrays.equals(change.getValue().orElse(null), stored.get(change.getKey())));
         return changes;
     }
 
     private void addAssignment(
             String name, Object value, Map<String, byte[]> stored, Map<String, Optional<byte[]>> changes) {
         byte[] bytes = codec.encode(value);
-        // Spring sets session-scoped beans again after every request that uses them.
-        if (Arrays.equals(bytes, stored.get(name))) {
+        // Spring sets session-scoped beans again after every request that uses them, usually to the same bytes.
+        if (removedNames.contains(name) || Arrays.equals(bytes, stored.get(name))) {
+            changes.put(name, Optional.of(bytes));
             return;
         }
         boolean isLogin = LOGIN_NAMES.contains(name);
         Decoded previous = decode(name, stored, failure -> {}).findFirst().orElse(null);
         if (previous == null) {
             changes.put(isLogin ? name : unusedKey(name, stored), Optional.of(bytes));
-        } else if (removedNames.contains(name)) {
-            changes.put(previous.key(), Optional.of(bytes));
-        } else if (!Arrays.equals(bytes, codec.encode(previous.value()))) {
-            // The stored bytes may have another version's form, so only the decoded values show a change.
+            return;
+        }
+        // Another version may have written the stored bytes, so compare with this version's encoding of them.
+        byte[] known = codec.encode(previous.value());
+        if (!Arrays.equals(bytes, known)) {
+            boolean needsMerge = !isLogin && !Arrays.equals(known, previous.bytes());
             changes.put(
-                    previous.key(), Optional.of(isLogin ? bytes : codec.encodeReplacement(value, previous.bytes())));
+                    previous.key(), Optional.of(needsMerge ? codec.encodeReplacement(value, previous.bytes()) : bytes));
         }
     }
 

@@ -46,10 +46,10 @@ class SessionVersionsTest {
     static void start(@TempDir Path folder) {
         murmur = EmbeddedMurmur.start();
         client = murmur.client();
-        oldVersion = ApplicationVersion.withRecord(folder, "long id");
+        oldVersion = ApplicationVersion.withRecord(folder, "long count");
         newVersion = ApplicationVersion.compile(folder, """
                 enum Gift { CARD }
-                public record Product(long id, long cents) implements Serializable, java.util.function.Supplier<Object> {
+                public record Product(long count, long cents) implements Serializable, java.util.function.Supplier<Object> {
                     public Object get() { return Gift.CARD; }
                 }""");
     }
@@ -98,16 +98,16 @@ class SessionVersionsTest {
     void changeByOldVersionKeepsNewPropertiesUnlessAttributeWasRemoved(String serializer) {
         deploy(serializer);
         request(current, session -> session.setAttribute("item", newVersion.product(1, 99)));
-        assertThat(read(old, "item")).isEqualTo("Product[id=1]");
+        assertThat(read(old, "item")).isEqualTo("Product[count=1]");
 
         request(old, session -> session.setAttribute("item", oldVersion.product(2)));
-        assertThat(read(current, "item")).isEqualTo("Product[id=2, cents=99]");
+        assertThat(read(current, "item")).isEqualTo("Product[count=2, cents=99]");
 
         request(old, session -> {
             session.removeAttribute("item");
             session.setAttribute("item", oldVersion.product(3));
         });
-        assertThat(read(current, "item")).isEqualTo("Product[id=3, cents=0]");
+        assertThat(read(current, "item")).isEqualTo("Product[count=3, cents=0]");
     }
 
     @ParameterizedTest
@@ -115,17 +115,14 @@ class SessionVersionsTest {
     void settingValueThatWasReadWritesNothing(String serializer) {
         deploy(serializer);
         request(old, session -> session.setAttribute("old", oldVersion.product(1)));
-        request(current, session -> {
-            session.setAttribute("new", newVersion.product(2, 99));
-            session.setAttribute("gift", gift());
-        });
+        request(current, session -> session.setAttribute("new", newVersion.product(2, 99)));
         var entries = client.cache("sessions", Codec.string(), Codec.bytes());
         var version = entries.read("session:" + id).version();
 
         for (MurmurSessionRepository instance : List.of(old, current)) {
             request(
                     instance,
-                    session -> List.of("old", "new", "gift")
+                    session -> List.of("old", "new", "absent")
                             .forEach(name -> session.setAttribute(name, session.getAttribute(name))));
         }
 
@@ -148,13 +145,25 @@ class SessionVersionsTest {
         assertThat(read(old, "cart")).isEqualTo("tea, milk");
         assertThat(read(current, "cart")).isEqualTo("[CARD]");
 
-        request(old, session -> session.removeAttribute("cart"));
-        assertThat(read(old, "cart")).isEqualTo("null");
-        assertThat(read(current, "cart")).isEqualTo("[CARD]");
-
-        request(old, session -> session.setAttribute("cart", "tea"));
         request(current, session -> session.removeAttribute("cart"));
         assertThat(List.of(read(old, "cart"), read(current, "cart"))).containsOnly("null");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java", "json"})
+    void removalReachesVersionWhoseValueCannotBeDecoded(String serializer) {
+        deploy(serializer);
+        request(current, session -> session.setAttribute("role", gift()));
+        request(old, session -> session.removeAttribute("role"));
+        assertThat(read(current, "role")).isEqualTo("null");
+
+        request(current, session -> session.setAttribute("role", gift()));
+        request(old, session -> session.setAttribute("role", "admin"));
+        request(old, session -> {
+            session.removeAttribute("role");
+            session.setAttribute("role", "guest");
+        });
+        assertThat(List.of(read(old, "role"), read(current, "role"))).containsOnly("guest");
     }
 
     private void logIn(MurmurSessionRepository instance, Object principal) {
@@ -168,7 +177,7 @@ class SessionVersionsTest {
         deploy("java");
         logIn(current, newVersion.product(1, 99));
         logIn(old, oldVersion.product(2));
-        assertThat(read(current, CONTEXT)).contains("Product[id=2, cents=0]");
+        assertThat(read(current, CONTEXT)).contains("Product[count=2, cents=0]");
 
         logIn(current, gift());
         logIn(old, "ada");
