@@ -45,9 +45,9 @@ class ChangedRecordsTest {
     private MurmurClient client;
     private Cache<String, String> cache;
 
-    private record Old(int id) {}
+    private record Old(int number) {}
 
-    private record New(int id, String email) {}
+    private record New(int number, String email) {}
 
     @BeforeEach
     void connect() throws Exception {
@@ -78,9 +78,10 @@ class ChangedRecordsTest {
         assertThat(current.compareAndSet("f", current.get("f").orElseThrow(), new New(2, "x")))
                 .isTrue();
         assertThat(old.compareAndSet("f", new Old(2), new Old(3))).isTrue();
-        assertThat(old.compute("f", (field, value) -> new Old(value.id() + 1))).contains(new Old(4));
+        assertThat(old.compute("f", (field, value) -> new Old(value.number() + 1)))
+                .contains(new Old(4));
         client.transaction(tx -> tx.view(old)
-                .put("f", new Old(tx.view(old).get("f").orElseThrow().id() + 1)));
+                .put("f", new Old(tx.view(old).get("f").orElseThrow().number() + 1)));
         assertThat(current.get("f")).contains(new New(5, "x"));
         assertThat(old.compareAndRemove("f", new Old(4))).isFalse();
         assertThat(old.compareAndRemove("f", new Old(5))).isTrue();
@@ -102,8 +103,8 @@ class ChangedRecordsTest {
         current.addAll(List.of(new New(3, "c"), new New(2, "b")));
         old.add(new Old(1));
 
-        old.sort(Comparator.comparingInt(Old::id));
-        old.replaceAll(element -> new Old(element.id() * 10));
+        old.sort(Comparator.comparingInt(Old::number));
+        old.replaceAll(element -> new Old(element.number() * 10));
 
         assertThat(list(current)).containsExactly(new New(10, null), new New(20, "b"), new New(30, "c"));
         assertThat(old.indexOf(old.get(2))).isEqualTo(2);
@@ -114,7 +115,7 @@ class ChangedRecordsTest {
 
     /** A class without {@code equals}. */
     public static final class Bean {
-        public int id;
+        public int number;
     }
 
     @Test
@@ -127,11 +128,11 @@ class ChangedRecordsTest {
         assertThat(beans.compareAndSet("k", beans.get("k").orElseThrow(), new Bean())
                         .applied())
                 .isTrue();
-        old.compute("k", (key, value) -> new Old(value.id() + 1));
-        old.merge("k", new Old(1), (one, other) -> new Old(one.id() + other.id()));
+        old.compute("k", (key, value) -> new Old(value.number() + 1));
+        old.merge("k", new Old(1), (one, other) -> new Old(one.number() + other.number()));
         client.transaction(tx -> {
-            tx.put(old, "k", new Old(tx.get(old, "k").orElseThrow().id() + 1));
-            tx.compute(old, "k", (key, value) -> new Old(value.id() + 1));
+            tx.put(old, "k", new Old(tx.get(old, "k").orElseThrow().number() + 1));
+            tx.compute(old, "k", (key, value) -> new Old(value.number() + 1));
         });
         assertThat(current.get("k")).contains(new New(4, "x"));
 
@@ -141,9 +142,11 @@ class ChangedRecordsTest {
 
     /** Returns members that both versions and a Redis client have written, some of which decode as equal. */
     private static List<String> mixedMembers() {
-        List<String> members = new ArrayList<>(List.of("{\"id\":1,\"email\":\"y\"}", "{\"email\":null,\"id\":1}"));
+        List<String> members =
+                new ArrayList<>(List.of("{\"number\":1,\"email\":\"y\"}", "{\"email\":null,\"number\":1}"));
         IntStream.range(0, 5)
-                .forEach(i -> members.addAll(List.of("{\"id\":" + i + "}", "{\"email\":\"x\",\"id\":" + i + "}")));
+                .forEach(i ->
+                        members.addAll(List.of("{\"number\":" + i + "}", "{\"email\":\"x\",\"number\":" + i + "}")));
         return members;
     }
 
@@ -188,12 +191,12 @@ class ChangedRecordsTest {
 
         SetView<Bean> beans = cache.setView("source", Codec.json(Bean.class));
         Bean bean = list(beans).get(0);
-        bean.id++;
+        bean.number++;
         assertThat(beans.contains(bean)).isFalse();
     }
 
     private record Compatible(
-            int id,
+            int number,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int region) {}
 
     @Test
@@ -245,7 +248,7 @@ class ChangedRecordsTest {
     void writeBehindWritesOlderKeysAndSetsNewerOnesAside() throws Exception {
         Cache<String, String> stored = client.cache(CLUSTER.newCache(), TEXT, TEXT);
         Queue<New> written = new ConcurrentLinkedQueue<>();
-        stored.putAll(Map.of("{\"id\":1}", "older", "{\"email\":null,\"id\":2,\"tenant\":3}", "newer"));
+        stored.putAll(Map.of("{\"number\":1}", "older", "{\"email\":null,\"number\":2,\"tenant\":3}", "newer"));
         CacheWriter<New, String> writer = new CacheWriter<>() {
             @Override
             public void write(New key, String value) {

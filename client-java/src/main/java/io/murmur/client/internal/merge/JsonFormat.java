@@ -38,6 +38,11 @@ final class JsonFormat implements ValueFormat {
             this.token = token;
             this.prefix = prefix;
         }
+
+        @Override
+        boolean isNullOrZero() {
+            return token.equals("null") || token.equals("0");
+        }
     }
 
     @Override

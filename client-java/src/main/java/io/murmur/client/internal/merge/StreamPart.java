@@ -3,6 +3,7 @@ package io.murmur.client.internal.merge;
 import static java.io.ObjectStreamConstants.SC_BLOCK_DATA;
 import static java.io.ObjectStreamConstants.SC_EXTERNALIZABLE;
 import static java.io.ObjectStreamConstants.SC_WRITE_METHOD;
+import static java.io.ObjectStreamConstants.TC_NULL;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,11 @@ final class StreamPart extends ValueNode {
             case 'D', 'J' -> Long.BYTES;
             default -> 0;
         };
+    }
+
+    @Override
+    boolean isNullOrZero() {
+        return tag == TC_NULL || (primitiveSize(tag) > 0 && label().chars().allMatch(part -> part == 0));
     }
 
     int tag() {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -73,29 +74,37 @@ public final class UnknownProperties<T> {
         if (names.isEmpty()) {
             return changed;
         }
-        long expected = decodedDigest(changed);
-        if (decodesTo(expected, merged)) {
+        if (decodesLikeChanged(merged)) {
             return merged;
         }
         // A property that only seems unknown, such as an alias, would undo the application's change.
         Set<String> harmless = names.stream()
                 .limit(MAX_NAMES_TRIED)
-                .filter(name -> decodesTo(expected, copy(name::equals)))
+                .filter(name -> decodesLikeChanged(copy(name::equals)))
                 .collect(Collectors.toSet());
         merged = copy(harmless::contains);
-        return decodesTo(expected, merged) ? merged : changed;
+        return decodesLikeChanged(merged) ? merged : changed;
     }
 
-    private boolean decodesTo(long expectedDigest, byte[] bytes) {
+    private boolean decodesLikeChanged(byte[] merged) {
         try {
-            return decodedDigest(bytes) == expectedDigest;
+            T expected = codec.decode(changed);
+            T actual = codec.decode(merged);
+            byte[] expectedBytes = codec.encode(expected);
+            byte[] actualBytes = codec.encode(actual);
+            if (Arrays.equals(expectedBytes, actualBytes)) {
+                return true;
+            }
+            // Digests ignore the order of elements. If the class implements equals, that detects a reordered list.
+            return digestOf(expectedBytes) == digestOf(actualBytes)
+                    && (Objects.deepEquals(expected, actual) || !Objects.deepEquals(expected, codec.decode(changed)));
         } catch (RuntimeException undecodable) {
             return false;
         }
     }
 
-    private long decodedDigest(byte[] bytes) {
-        return new NodeDigests(name -> true).of(format.parse(codec.encode(codec.decode(bytes))));
+    private long digestOf(byte[] bytes) {
+        return new NodeDigests(name -> true).of(format.parse(bytes));
     }
 
     /** Returns the changed bytes with the unknown properties whose names pass the test. */
@@ -118,11 +127,25 @@ public final class UnknownProperties<T> {
             }
             if (known.kind() == Kind.CONTAINER) {
                 visitMembers(stored.members(), known.members(), changed.members());
-            } else if (known.label().equals(changed.label())) {
+            } else if (known.label().equals(changed.label()) && !hasOtherId(known, changed)) {
                 stored.properties()
                         .forEach((name, value) ->
                                 visitProperty(name, value, known.properties().get(name), changed.properties()));
             }
+        }
+
+        /** Returns whether an object was replaced by another entity, which must not inherit its properties. */
+        private static boolean hasOtherId(ValueNode known, ValueNode changed) {
+            for (Map.Entry<String, ValueNode> property : known.properties().entrySet()) {
+                String name = property.getKey();
+                if ((name.equals("id") || name.endsWith("#id"))
+                        && !property.getValue().isNullOrZero()) {
+                    ValueNode id = changed.properties().get(name);
+                    NodeDigests digests = new NodeDigests(any -> true);
+                    return id == null || digests.of(id) != digests.of(property.getValue());
+                }
+            }
+            return false;
         }
 
         private void visitProperty(

@@ -57,6 +57,11 @@ class ValueNode {
         return elements;
     }
 
+    /** Returns whether this is the value of a field that has not been assigned. */
+    boolean isNullOrZero() {
+        return false;
+    }
+
     final boolean hasParts() {
         return kind == Kind.OBJECT || kind == Kind.CONTAINER;
     }

@@ -220,6 +220,37 @@ class UnknownPropertiesTest {
                         {"score":1.5,"payment":{"@type":"cash","cents":1},"big":1.10e400}""");
     }
 
+    private record Playlist(@JsonAlias("tracks") List<String> songs) {}
+
+    @Test
+    void aliasDoesNotUndoNewOrderOfList() {
+        Codec<Playlist> codec = Codec.json(Playlist.class);
+        byte[] stored = "{\"tracks\":[\"a\",\"b\"],\"likes\":1}".getBytes(UTF_8);
+
+        assertThat(codec.encodeReplacement(new Playlist(List.of("b", "a")), stored))
+                .asString(UTF_8)
+                .isEqualTo("{\"songs\":[\"b\",\"a\"],\"likes\":1}");
+    }
+
+    private record V1User(long id, V1User manager) implements Serializable {}
+
+    private record V2User(long id, V2User manager, String role) implements Serializable {}
+
+    @ParameterizedTest
+    @EnumSource
+    void objectWithAnotherIdInheritsNothing(Format format) {
+        Codec<V1User> old = format.codec(V1User.class);
+        Codec<V2User> current = format.codec(V2User.class);
+        V2User admin = new V2User(1, null, "admin");
+
+        assertThat(changeAsOld(old, current, admin, user -> new V1User(2, null)))
+                .isEqualTo(new V2User(2, null, null));
+        assertThat(changeAsOld(old, current, new V2User(3, admin, "clerk"), user -> new V1User(3, new V1User(2, null))))
+                .isEqualTo(new V2User(3, new V2User(2, null, null), "clerk"));
+        assertThat(changeAsOld(old, current, new V2User(0, null, "unsaved"), user -> new V1User(4, null)))
+                .isEqualTo(new V2User(4, null, "unsaved"));
+    }
+
     @Test
     void customJsonCodecKeepsUnknownProperties() {
         Codec<Account> json = Codec.json(Account.class);
