@@ -82,7 +82,12 @@ final class SpringCache extends AbstractValueAdaptingCache {
         this.sizeLimits = settings.sizeLimits();
         Codec<Object> keys = SpringKeys.withPrefix(settings.keyPrefix());
         Cache<Object, Object> stored = client.cache(MurmurClient.sanitizeCacheName(name), keys, values);
-        this.variantWrites = new VariantWrites(client.cache(stored.name(), keys, Codec.bytes()), values);
+        Duration ttl = settings.timeToLive();
+        this.variantWrites = new VariantWrites(
+                client.cache(stored.name(), keys, Codec.bytes()),
+                values,
+                options,
+                ttl == null ? null : ttl.plus(settings.staleWhileRevalidate()));
         this.atomic = stored;
         this.cache = stored.loading(options);
         this.near = settings.nearBytes() > 0 ? cache.near(settings.nearBytes(), settings.nearStaleness()) : null;

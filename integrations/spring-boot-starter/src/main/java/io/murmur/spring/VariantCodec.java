@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Lets one cache entry hold a <i>variant</i> of its value for each version of the application, if the versions cannot
  * decode each other's values. A put or an eviction replaces all variants. Thread-safe.
  *
- * <p>An entry is normally just the serialized value. A value that replaces an undecodable one also records the hash of
- * that one. Only if it is undecodable to a later reader in turn, both versions are running, and both variants are kept.
- * See decision 0074.
+ * <p>An entry is normally just the serialized value. When a version replaces a value that it cannot decode, it stores
+ * only the hash of that value beside its own. If another version then fails to decode the replacement, both versions
+ * must still be running, and the entry keeps both variants. See decision 0074.
  */
 final class VariantCodec implements Codec<Object> {
 
@@ -128,8 +128,9 @@ final class VariantCodec implements Codec<Object> {
     }
 
     /**
-     * Returns the entry that a put makes of an undecodable one. Spring stores method results and updates with the same
-     * call, so the other variants are kept only if the value is the one that they have displaced: it has not changed.
+     * Returns the entry that replaces an undecodable one in a put. Spring uses the same call for a method's result and
+     * for an update, and an update must remove the other variants. They are therefore kept only if the value has the
+     * hash that the entry records, which suggests that the data has not changed.
      *
      * @param encoded a result of {@link #encode}
      */

@@ -2,17 +2,24 @@ package io.murmur.spring;
 
 import io.murmur.client.Cache;
 import io.murmur.client.ConditionalResult;
+import io.murmur.client.LoadingOptions;
 import io.murmur.client.MurmurException;
+import io.murmur.client.ReadResult;
+import io.murmur.client.RequestOptions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Handles the puts that follow a miss on an undecodable entry, so that two versions of an application stop replacing
- * each other's values (see {@link VariantCodec}). The entry keeps its expiry time. Thread-safe.
+ * each other's values (see {@link VariantCodec}). The entry keeps its expiry time, unless this application's TTL ends
+ * earlier. Thread-safe.
  */
 final class VariantWrites {
 
@@ -23,13 +30,20 @@ final class VariantWrites {
 
     private final Cache<Object, byte[]> entries;
     private final VariantCodec codec;
+    private final LoadingOptions options;
+
+    /** The longest TTL that the options set; null if they use the default of the cache. */
+    private final @Nullable Duration maxTtl;
 
     /** The number of misses of each key that no put has followed yet. */
     private final Map<Object, Integer> expected = new ConcurrentHashMap<>();
 
-    VariantWrites(Cache<Object, byte[]> entries, VariantCodec codec) {
+    VariantWrites(
+            Cache<Object, byte[]> entries, VariantCodec codec, LoadingOptions options, @Nullable Duration maxTtl) {
         this.entries = entries;
         this.codec = codec;
+        this.options = options;
+        this.maxTtl = maxTtl;
     }
 
     /** Records a miss on an entry that is probably undecodable. */
@@ -61,7 +75,8 @@ final class VariantWrites {
 
     /** With {@code acceptsEqual}, also succeeds if a concurrent put has stored the same value. */
     private boolean put(Object key, byte[] encoded, boolean acceptsEqual) {
-        Optional<byte[]> current = entries.get(key);
+        ReadResult<byte[]> read = entries.read(key);
+        Optional<byte[]> current = read.value();
         while (current.isPresent()) {
             byte[] stored = current.get();
             byte[] own = codec.ownVariant(stored);
@@ -69,13 +84,20 @@ final class VariantWrites {
                 return false;
             }
             // An unchanged entry is written too, because the read may have been stale.
-            ConditionalResult<byte[]> result =
-                    entries.compareAndSet(key, stored, own == null ? codec.afterPut(stored, encoded) : stored);
+            ConditionalResult<byte[]> result = entries.compareAndSet(
+                    key, stored, own == null ? codec.afterPut(stored, encoded) : stored, expiryAfter(read));
             if (result.applied()) {
                 return true;
             }
             current = result.currentValue();
         }
         return false;
+    }
+
+    private RequestOptions expiryAfter(ReadResult<byte[]> read) {
+        Instant end = read.expiresAt().orElse(null);
+        boolean keepsExpiry = end != null
+                && (maxTtl == null || Duration.between(Instant.now(), end).compareTo(maxTtl) <= 0);
+        return keepsExpiry ? RequestOptions.defaults() : options.writeOptions();
     }
 }

@@ -8,6 +8,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.testsupport.EmbeddedMurmur;
+import java.io.ObjectInputFilter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -275,5 +276,39 @@ class RollingDeploymentTest {
         assertThat(oldClass.serializers().getForCache(name).decode(stored))
                 .asString()
                 .contains("2=Stock[count=1]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void replacementOfLongerLivedValueGetsConfiguredTtl(boolean isSync) {
+        var stored = CLIENT.cache("default", Codec.string(), Codec.bytes());
+        Instance instance = new Instance(original, "json", isSync, RollingDeploymentTest::originalOf);
+        for (RequestOptions expiry : List.of(
+                RequestOptions.defaults().noExpiry(), RequestOptions.defaults().ttl(Duration.ofDays(30)))) {
+            stored.put(key, new byte[] {1}, expiry);
+
+            instance.assertReads(1);
+
+            assertThat(stored.ttl(key).remaining()).get().matches(ttl -> ttl.toDays() < 2);
+        }
+    }
+
+    @Test
+    void classThatJvmFilterRejectsIsNotInitialized(@TempDir Path folder) {
+        ApplicationVersion writer = ApplicationVersion.compile(folder, """
+                class Forbidden implements Serializable {}
+                public class Product implements Serializable { Object part = new Forbidden(); }""");
+        ApplicationVersion reader = ApplicationVersion.compile(folder, """
+                class Forbidden implements Serializable { static int initializer = Integer.parseInt("fails"); }
+                public class Product implements Serializable { Object part; }""");
+        // Both codecs can read this stream, because the client's ignores the fingerprints.
+        byte[] stored = writer.serializers().get("java").encode(writer.product());
+        ObjectInputFilter.Config.setSerialFilter(ObjectInputFilter.Config.createFilter("!Forbidden"));
+
+        for (Codec<Object> codec : List.of(
+                Codec.<Object>javaSerialization(reader.classes()),
+                reader.serializers().get("java"))) {
+            assertThatThrownBy(() -> codec.decode(stored)).hasMessageContaining("filter status: REJECTED");
+        }
     }
 }

@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.Externalizable;
 import java.io.IOException;
 import java.io.InvalidClassException;
+import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
@@ -69,6 +70,10 @@ public final class ObjectCodec<T> implements Codec<T> {
             return (T) stream.readObject();
         }
     }
+
+    /** Asks a deserialization filter about a class alone. */
+    private record ClassInfo(Class<?> serialClass, long arrayLength, long depth, long references, long streamBytes)
+            implements ObjectInputFilter.FilterInfo {}
 
     private class ClassLoaderStream extends ObjectInputStream {
         ClassLoaderStream(byte[] bytes) throws IOException {
@@ -141,10 +146,17 @@ public final class ObjectCodec<T> implements Codec<T> {
                 boolean isVersioned = Externalizable.class.isAssignableFrom(type)
                         || Stream.of(type.getDeclaredFields())
                                 .anyMatch(field -> field.getName().equals("serialVersionUID"));
-                return isVersioned ? null : ObjectStreamClass.lookup(type);
+                return isVersioned || isRejected(type) ? null : ObjectStreamClass.lookup(type);
             } catch (ClassNotFoundException e) {
                 return null;
             }
+        }
+
+        /** Applies the filter early, because computing a {@code serialVersionUID} runs the static initializer. */
+        private boolean isRejected(Class<?> type) {
+            ObjectInputFilter filter = getObjectInputFilter();
+            return filter != null
+                    && filter.checkInput(new ClassInfo(type, -1, 1, 0, 0)) == ObjectInputFilter.Status.REJECTED;
         }
     }
 }

@@ -5,6 +5,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Externalizable;
 import java.io.IOException;
+import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
@@ -23,8 +24,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Java serialization with an allow-list, and with a fingerprint in each class descriptor. It reveals
- * that another version of the application wrote a value. The JVM's deserialization filter also applies. Thread-safe.
+ * Java serialization with an allow-list. Each class descriptor has a fingerprint of the class's fields, which shows
+ * whether another version of the application wrote the value. The JVM's deserialization filter also applies.
+ * Thread-safe.
  */
 final class JavaSerializer implements Codec<Object> {
 
@@ -82,6 +84,9 @@ final class JavaSerializer implements Codec<Object> {
         }
     }
 
+    private record FilterQuery(Class<?> serialClass, long arrayLength, long depth, long references, long streamBytes)
+            implements ObjectInputFilter.FilterInfo {}
+
     private final class Input extends ObjectInputStream {
         private final Map<Class<?>, ObjectStreamClass> descriptors = new HashMap<>();
 
@@ -121,9 +126,16 @@ final class JavaSerializer implements Codec<Object> {
             long stored = super.readLong();
             Class<?> type = described;
             described = null;
-            return type != null && HAS_COMPUTED_UID.get(type)
+            return type != null && HAS_COMPUTED_UID.get(type) && passesFilter(type)
                     ? ObjectStreamClass.lookup(type).getSerialVersionUID()
                     : stored;
+        }
+
+        /** The stream applies its filter only later, but computing a {@code serialVersionUID} initializes the class. */
+        private boolean passesFilter(Class<?> type) {
+            ObjectInputFilter filter = getObjectInputFilter();
+            return filter == null
+                    || filter.checkInput(new FilterQuery(type, -1, 1, 0, 0)) != ObjectInputFilter.Status.REJECTED;
         }
 
         /** Loads an allowed class. The stream ignores this method's exception within a field that it skips. */
