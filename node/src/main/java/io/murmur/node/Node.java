@@ -371,7 +371,11 @@ public final class Node implements NodeView, AutoCloseable {
 
     private NodeKeyEvents publishKeyEvents(Channels channels, String redisCache) {
         NodeKeyEvents events = new NodeKeyEvents(
-                channels, caches, redisCache, Boolean.parseBoolean(fixedSetting(Setting.RESP_CACHE_BY_PREFIX)));
+                channels,
+                engine::ring,
+                caches,
+                redisCache,
+                Boolean.parseBoolean(fixedSetting(Setting.RESP_CACHE_BY_PREFIX)));
         shards().forEach(shard -> shard.loop().execute(() -> {
             shard.cache().expiries().setListener(events::expired);
             shard.sweeper().setListener(events::elementsExpired);

@@ -10,6 +10,11 @@ import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.redis.pubsub.NodeKeyEvents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -335,9 +340,9 @@ class KeyEventsTest {
             cache.put("k", "1");
             cache.put("k", "2", Duration.ofMinutes(1));
             cache.putAll(Map.of("m", "1"));
-            cache.putIfAbsent("k", "3");
             cache.putIfAbsent("n", "3");
             cache.increment("i", 2);
+            cache.putIfAbsent("i", "3");
             cache.expire("m", Duration.ofMinutes(1));
             cache.persist("m");
             cache.deleteAll(List.of("m"));
@@ -364,6 +369,53 @@ class KeyEventsTest {
             events.add(message[5].replace(CHANNEL, "") + " " + message[7]);
         }
         assertThat(events).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    /** Sends the same writes through every node, as a client does when replies are slow. */
+    @Test
+    void publishesTheEventsOfARetriedWriteOnce() throws Exception {
+        writer.run("CONFIG SET notify-keyspace-events EAn");
+        listener.run("PSUBSCRIBE *");
+        long start = System.nanoTime();
+        long deadline = start + Duration.ofSeconds(50).toNanos();
+        Version version = new Version(
+                Version.before(System.currentTimeMillis()).timestamp(),
+                cluster.node("a").self());
+        TypedValue value = TypedValue.string(new byte[] {1});
+        Key key = Key.of(cacheName, "k");
+        List<Key> batch = List.of(Key.of(cacheName, "x"), Key.of(cacheName, "y"));
+        List<String> events = new ArrayList<>();
+
+        for (String node : List.of("a", "b", "c")) {
+            boolean isFirst = node.equals("a");
+            IdempotencyKey origin = new IdempotencyKey(version, start, !isFirst);
+            AtomicOperation create = new AtomicOperation.PutIfAbsent(value, 0);
+            try (RawConnection connection = RawConnection.connectAsClient(cluster.port(node));
+                    RespClient marker = client(node)) {
+                for (ClientRequest write : List.of(
+                        new ClientRequest.Put(1, 1, deadline, key, value, 60_000, null, false, false, origin),
+                        new ClientRequest.AtomicUpdate(2, 1, deadline, Key.of(cacheName, "n"), create, false, origin),
+                        // The first attempt succeeds for one key only.
+                        new ClientRequest.DeleteAll(
+                                3, 1, deadline, batch.subList(isFirst ? 1 : 0, 2), null, false, origin))) {
+                    connection.send(write);
+                    assertThat(connection.receive()).asString().doesNotContain("Failed");
+                }
+                marker.run("PUBLISH end end");
+            }
+            events.addAll(eventsUntil("end"));
+        }
+        assertThat(events).containsExactly("set k", "expire k", "new n", "set n", "del y", "del x");
+
+        // Another client has chosen the same version for another value.
+        IdempotencyKey collision = new IdempotencyKey(version, start, false);
+        TypedValue other = TypedValue.string(new byte[] {2});
+        try (RawConnection connection = RawConnection.connectAsClient(cluster.port("a"))) {
+            connection.send(new ClientRequest.Put(1, 1, deadline, key, other, 0, null, false, false, collision));
+            assertThat(connection.receive()).asString().doesNotContain("Failed");
+        }
+        writer.run("PUBLISH end end");
+        assertThat(eventsUntil("end")).containsExactly("set k");
     }
 
     /** The {@code overwritten} event turns plain writes into atomic ones, which must still apply the default TTL. */

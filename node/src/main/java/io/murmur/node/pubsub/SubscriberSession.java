@@ -220,10 +220,11 @@ final class SubscriberSession implements DeliveryBuffer.Owner {
             if (message.isTooLong()) {
                 onLoss();
             } else {
+                // The node has dropped duplicate notifications. Their origins would displace the client's publishers.
                 enqueue(
                         filter.id(),
                         new TopicMessage(message.isSharded(), message.channel(), message.content()),
-                        message.origin());
+                        message.cache().isEmpty() ? message.origin() : null);
             }
         }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param isSharded whether it was published by SPUBLISH, which has a separate channel namespace
  * @param channel the channel name; must not be modified
  * @param content the payload; must not be modified
- * @param origin null unless a Java client has published it
+ * @param origin null unless a Java client has published it, or has made the write that it reports
  */
 public record Publication(
         String cache,
@@ -35,6 +35,11 @@ public record Publication(
     /** Creates a message for subscribers of all caches. */
     public Publication(boolean isSharded, byte[] channel, byte[] content) {
         this("", "", isSharded, channel, content);
+    }
+
+    /** Returns a copy with an origin, which needs cluster version 5. */
+    public Publication withOrigin(MessageOrigin newOrigin) {
+        return new Publication(cache, source, isSharded, channel, content, newOrigin);
     }
 
     /** Returns whether the channel or the content is too long to be sent to other nodes. */

@@ -1,9 +1,10 @@
 package io.murmur.protocol.pubsub;
 
 /**
- * Identifies a message that a Java client has published. A retry has the same origin.
+ * Identifies a message that a Java client has published, or a keyspace notification of its write. A retry has the same
+ * origin.
  *
- * @param publisher identifies the client
- * @param sequence the number of messages that the client has published before, on all channels
+ * @param publisher identifies the client, or the write and its key
+ * @param sequence the number of earlier messages of that publisher, on all channels
  */
 public record MessageOrigin(long publisher, long sequence) {}

@@ -43,7 +43,10 @@ public final class Channels implements PubSubBackend.Listener {
     private final Consumer<Publication> broadcaster;
 
     /** Locked until a message has been passed to the event loops, so that they get a publisher's messages in order. */
-    private final PublisherSequences sequences = new PublisherSequences();
+    private final PublisherSequences publishers = new PublisherSequences();
+
+    /** Like {@link #publishers}, for keyspace notifications. Each written key takes an entry, and would displace those. */
+    private final PublisherSequences writes = new PublisherSequences();
 
     /** Receives the messages of its subscriptions. All methods but {@link #loop} are called on that event loop. */
     public interface Subscriber {
@@ -188,6 +191,7 @@ public final class Channels implements PubSubBackend.Listener {
             forEach(matching, subscriber -> subscriber.deliver(message));
             return matching.size();
         }
+        PublisherSequences sequences = message.cache().isEmpty() ? publishers : writes;
         synchronized (sequences) {
             PublisherSequences.Arrival arrival = sequences.record(message.origin());
             if (arrival == PublisherSequences.Arrival.AFTER_GAP) {

@@ -1,15 +1,24 @@
 package io.murmur.redis.pubsub;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import com.google.common.hash.Hashing;
+import io.murmur.cluster.message.Publication;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.pubsub.MessageOrigin;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the keyspace notifications that no Redis command causes: those of expiry and of the writes of Java clients.
@@ -17,7 +26,9 @@ import java.util.Set;
  */
 public final class NodeKeyEvents {
 
+    private final Channels channels;
     private final KeyspaceNotifier notifier;
+    private final Supplier<@Nullable Ring> ring;
     private final Caches caches;
     private final String defaultCache;
     private final boolean routesByPrefix;
@@ -25,10 +36,18 @@ public final class NodeKeyEvents {
     /**
      * Creates a publisher of notifications.
      *
+     * @param ring supplies the current ring, or null if there is none yet
      * @param defaultCache the setting {@code resp.cache}
      * @param routesByPrefix the setting {@code resp.cache-by-prefix}
      */
-    public NodeKeyEvents(Channels channels, Caches caches, String defaultCache, boolean routesByPrefix) {
+    public NodeKeyEvents(
+            Channels channels,
+            Supplier<@Nullable Ring> ring,
+            Caches caches,
+            String defaultCache,
+            boolean routesByPrefix) {
+        this.channels = channels;
+        this.ring = ring;
         this.notifier = new KeyspaceNotifier(channels::publish);
         this.caches = caches;
         this.defaultCache = defaultCache;
@@ -62,11 +81,56 @@ public final class NodeKeyEvents {
 
     /** Publishes keyspace notifications for a non-Redis client's request. */
     public void onRequestCompleted(ClientRequest request, ClientReply reply) {
-        NonRedisWrites.forEachWrite(request, reply, (key, command, change) -> {
+        NonRedisWrites.forEachWrite(request, reply, new RequestNotifier(request));
+    }
+
+    /**
+     * Publishes the notifications of one request. A client retries a slow write on another node, and both attempts may
+     * succeed. Their notifications get equal origins, so {@link Channels} drops the second ones. Each key is numbered
+     * separately, because the attempts of a batch can succeed for different keys.
+     */
+    private final class RequestNotifier implements NonRedisWrites.Listener {
+
+        private final ClientRequest request;
+
+        /** The number of notifications so far for each key. Null before the first one, as most requests have none. */
+        private @Nullable Multiset<Key> published;
+
+        private @Nullable Long writeId;
+
+        RequestNotifier(ClientRequest request) {
+            this.request = request;
+        }
+
+        @Override
+        public void written(Key key, String command, KeyChange change) {
             Set<KeyEvent> events = events(key);
             if (!events.isEmpty()) {
-                notifier.changed(subscriberCache(key), key, events, command, change);
+                new KeyspaceNotifier(notification -> publish(key, notification))
+                        .changed(subscriberCache(key), key, events, command, change);
             }
-        });
+        }
+
+        private void publish(Key key, Publication notification) {
+            if (published == null) {
+                published = HashMultiset.create();
+                Ring current = ring.get();
+                boolean supportsOrigins = current != null && current.version() >= ClusterVersion.V5;
+                writeId = supportsOrigins ? NonRedisWrites.writeId(request) : null;
+            }
+            if (writeId == null) {
+                channels.publish(notification);
+                return;
+            }
+            long publisher = Hashing.murmur3_128()
+                    .newHasher()
+                    .putLong(writeId)
+                    .putInt(key.cache().length())
+                    .putUnencodedChars(key.cache())
+                    .putBytes(key.bytes())
+                    .hash()
+                    .asLong();
+            channels.publish(notification.withOrigin(new MessageOrigin(publisher, published.add(key, 1))));
+        }
     }
 }

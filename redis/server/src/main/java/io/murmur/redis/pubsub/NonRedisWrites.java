@@ -1,7 +1,11 @@
 package io.murmur.redis.pubsub;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Changed;
@@ -9,8 +13,12 @@ import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation.Combination;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Maps the writes of non-Redis clients to the equivalent Redis commands, for keyspace notifications. */
 public final class NonRedisWrites {
@@ -50,6 +58,38 @@ public final class NonRedisWrites {
             case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
             default -> {}
         }
+    }
+
+    /** Returns a number that all attempts of a write share, or null if the request is never retried. */
+    static @Nullable Long writeId(ClientRequest request) {
+        return switch (request) {
+            case ClientRequest.Put put -> writeId(put.origin(), Stream.of(put.value()));
+            case ClientRequest.PutAll all ->
+                writeId(all.origin(), all.entries().stream().map(ClientRequest.PutEntry::value));
+            case ClientRequest.BulkPut all ->
+                writeId(all.origin(), all.entries().stream().map(ClientRequest.BulkEntry::value));
+            case ClientRequest.Delete delete -> writeId(delete.origin(), Stream.of());
+            case ClientRequest.DeleteAll all -> writeId(all.origin(), Stream.of());
+            case ClientRequest.AtomicUpdate update -> writeId(update.origin(), Stream.of());
+            case ClientRequest.View view -> writeId(view.origin(), Stream.of());
+            case ClientRequest.Commit commit -> writeId(commit.origin(), Stream.of());
+            default -> null;
+        };
+    }
+
+    /** Includes the values of a plain write, because two clients can choose the same version for those. */
+    private static @Nullable Long writeId(@Nullable IdempotencyKey origin, Stream<TypedValue> values) {
+        if (origin == null) {
+            return null;
+        }
+        Version version = origin.version();
+        Hasher hasher = Hashing.murmur3_128()
+                .newHasher()
+                .putLong(version.timestamp())
+                .putLong(version.node().high())
+                .putLong(version.node().low());
+        values.forEach(value -> hasher.putInt(Arrays.hashCode(value.bytes())));
+        return hasher.hash().asLong();
     }
 
     private static void stepApplied(ClientRequest.OneKey step, KeyEffect effect, Listener listener) {
