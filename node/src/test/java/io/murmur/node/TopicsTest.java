@@ -123,24 +123,24 @@ class TopicsTest {
         RecordingListener<String> matching = new RecordingListener<>();
         RecordingListener<String> sharded = new RecordingListener<>();
         Subscription subscription = topic("née").subscribe(events);
-        client.topics("n*", Codec.string()).subscribe(matching);
+        client.topics("né*", Codec.string()).subscribe(matching);
         client.shardedTopic("née", Codec.string()).subscribe(sharded);
         String name = new String("née".getBytes(UTF_8), ISO_8859_1);
-
-        assertThat(sumOnAllNodes("PUBSUB", "NUMSUB", name)).isEqualTo(1);
-        assertThat(sumOnAllNodes("SPUBLISH", name, "1")).isEqualTo(1);
-        assertThat(sumOnAllNodes("PUBLISH", name, "2")).isEqualTo(2);
-        assertThat(List.of(sharded.next(), sharded.next())).containsOnly("née 1");
-        assertThat(List.of(events.next(), events.next(), matching.next(), matching.next()))
-                .containsOnly("née 2");
-
         redis.execute("SUBSCRIBE", name);
         redis.execute("SSUBSCRIBE", name);
-        topic("née").publish("3");
-        client.shardedTopic("née", Codec.string()).publish("4");
-        assertThat(redis.receive()).isEqualTo("[\"message\", \"" + name + "\", \"3\"]");
-        assertThat(redis.receive()).isEqualTo("[\"smessage\", \"" + name + "\", \"4\"]");
-        assertThat(List.of(events.next(), matching.next(), sharded.next())).containsExactly("née 3", "née 3", "née 4");
+
+        topic("née").publish("1");
+        client.shardedTopic("née", Codec.string()).publish("2");
+        assertThat(redis.receive()).isEqualTo("[\"message\", \"" + name + "\", \"1\"]");
+        assertThat(redis.receive()).isEqualTo("[\"smessage\", \"" + name + "\", \"2\"]");
+        assertThat(List.of(events.next(), matching.next(), sharded.next())).containsExactly("née 1", "née 1", "née 2");
+
+        assertThat(sumOnAllNodes("PUBSUB", "NUMSUB", name)).isEqualTo(2);
+        assertThat(sumOnAllNodes("SPUBLISH", name, "3")).isEqualTo(2);
+        assertThat(sumOnAllNodes("PUBLISH", name, "4")).isEqualTo(3);
+        assertThat(List.of(sharded.next(), sharded.next())).containsOnly("née 3");
+        assertThat(List.of(events.next(), events.next(), matching.next(), matching.next()))
+                .containsOnly("née 4");
 
         subscription.close();
         topic("née").publish("5");
@@ -149,12 +149,32 @@ class TopicsTest {
         Await.until("only the Redis client subscribes", () -> sumOnAllNodes("PUBSUB", "NUMSUB", name) == 1);
     }
 
+    /** A subscriber for each listener would multiply the memory of the messages that wait for an event loop. */
+    @Test
+    void listenersOfOneClientCountAsOneSubscriberUntilTheLastIsClosed() throws Exception {
+        List<CompletableFuture<Subscription>> others = IntStream.range(0, 2_000)
+                .mapToObj(i -> topic("shared").subscribeAsync((channel, message) -> {}))
+                .toList();
+        Subscription last = topic("shared").subscribe(events);
+        assertThat(sumOnAllNodes("PUBSUB", "NUMSUB", "shared")).isOne();
+
+        others.forEach(other -> other.join().close());
+        // The node applies the removals before it confirms a later subscription.
+        topic("later").subscribe(events);
+        topic("shared").publish("1");
+        assertThat(events.next()).isEqualTo("shared 1");
+
+        last.close();
+        Await.until("the node forgets the topic", () -> sumOnAllNodes("PUBSUB", "NUMSUB", "shared") == 0);
+    }
+
     @Test
     void receivesTheKeyspaceNotificationsOfTheSelectedCache() throws Exception {
         String cache = CLUSTER.newCache();
         RecordingListener<String> ofDefaultCache = new RecordingListener<>();
         client.keyspaceNotifications(cache, "__keyevent@0__:*", Codec.string()).subscribe(events);
-        client.topics("*", Codec.string()).subscribe(ofDefaultCache);
+        // The messages of earlier tests may still be in flight, so this must not match their channels.
+        client.topics("[_e]*", Codec.string()).subscribe(ofDefaultCache);
         redis.run("SELECT " + cache);
         redis.run("CONFIG SET notify-keyspace-events E$");
 
@@ -217,10 +237,13 @@ class TopicsTest {
         for (int i = 0; i < 10; i++) {
             large.publish(i);
             assertThat(events.next()).isEqualTo("large " + i);
+            if (i == 0) {
+                assertThat(slow.next()).isEqualTo("large 0");
+            }
         }
         release.countDown();
 
-        assertThat(List.of(slow.next(), slow.next(), slow.next())).containsExactly("large 0", GAP, "large 9");
+        assertThat(List.of(slow.next(), slow.next())).containsExactly(GAP, "large 9");
     }
 
     @Test
@@ -332,7 +355,8 @@ class TopicsTest {
         Node own = cluster.node(isOnA ? "a" : "b");
         Node other = cluster.node(isOnA ? "b" : "a");
 
-        other.shardLinks().send(own.self(), new PubSubMessage.Heartbeat(1, 1_000, 0, false));
+        // The stream ends here, or its timeout would report another gap.
+        other.shardLinks().send(own.self(), new PubSubMessage.Heartbeat(1, 1_000, 0, true));
         assertThat(events.next()).isEqualTo(GAP);
         count(other, "PUBLISH", "moving", "1");
         assertThat(events.nextAfterGaps()).isEqualTo("moving 1");

@@ -2,6 +2,8 @@ package io.murmur.node.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Database;
 import io.murmur.protocol.ClientReply;
@@ -14,9 +16,11 @@ import io.murmur.protocol.pubsub.MessageOrigin;
 import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.session.Subscriptions;
+import io.murmur.redis.session.Subscriptions.Kind;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
+import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +34,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the subscriptions of one Java client, and answers its long polls. A client that stops polling, for example
  * because it has moved to another node, loses its session. Confined to the connection's event loop.
+ *
+ * <p>Like a Redis connection, a session is one subscriber in {@link Channels}. A message that waits for the event loop
+ * therefore needs no memory for each subscription, which no limit would count.
  */
-final class SubscriberSession implements DeliveryBuffer.Owner {
+final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Owner {
 
     private static final long MAX_BUFFER_BYTES = 64L << 20;
 
@@ -45,7 +52,8 @@ final class SubscriberSession implements DeliveryBuffer.Owner {
     private final TopicBackend backend;
     private final String defaultCache;
     private final TopicConnection.Client client;
-    private final Map<Long, Registration> registrations = new HashMap<>();
+    private final Map<Long, ChannelFilter> filters = new HashMap<>();
+    private final Map<Kind, SetMultimap<String, ChannelFilter>> filtersByName = new EnumMap<>(Kind.class);
     private final DeliveryBuffer buffer = new DeliveryBuffer(MAX_BUFFER_BYTES, this);
     private final Future<?> idleTimer;
     private long filterBytes;
@@ -76,32 +84,63 @@ final class SubscriberSession implements DeliveryBuffer.Owner {
     /** Removes and adds subscriptions. Idempotent. Returns false, and ends the session, if they need too much memory. */
     boolean change(List<Long> removed, List<ChannelFilter> added) {
         removed.forEach(this::remove);
-        added.forEach(this::add);
+        List<Long> resumed = new ArrayList<>();
+        for (ChannelFilter filter : added) {
+            if (add(filter) && filter.isResumed()) {
+                resumed.add(filter.id());
+            }
+        }
         boolean isWithinLimit = filterBytes <= ChannelFilter.MAX_TOTAL_BYTES;
-        if (registrations.isEmpty() || !isWithinLimit) {
+        if (filters.isEmpty() || !isWithinLimit) {
             close();
+        } else {
+            enqueue(Delivery.gap(resumed));
         }
         client.account().update();
         return isWithinLimit;
     }
 
-    private void add(ChannelFilter filter) {
-        Registration registration = new Registration(filter);
-        if (registrations.putIfAbsent(filter.id(), registration) == null) {
-            filterBytes += filter.size();
-            channels.add(registration, registration.kind(), registration.name());
-            if (filter.isResumed()) {
-                registration.onLoss();
-            }
+    /** Adds a subscription, and returns false if it existed already. */
+    private boolean add(ChannelFilter filter) {
+        if (filters.putIfAbsent(filter.id(), filter) != null) {
+            return false;
         }
+        filterBytes += filter.size();
+        Kind kind = kind(filter);
+        String name = text(filter.name());
+        byName(kind).put(name, filter);
+        channels.add(this, kind, name);
+        return true;
     }
 
     private void remove(long subscription) {
-        Registration registration = registrations.remove(subscription);
-        if (registration != null) {
-            filterBytes -= registration.filter.size();
-            channels.remove(registration, registration.kind(), registration.name());
+        ChannelFilter filter = filters.remove(subscription);
+        if (filter == null) {
+            return;
         }
+        filterBytes -= filter.size();
+        Kind kind = kind(filter);
+        String name = text(filter.name());
+        byName(kind).remove(name, filter);
+        if (!byName(kind).containsKey(name)) {
+            channels.remove(this, kind, name);
+        }
+    }
+
+    private SetMultimap<String, ChannelFilter> byName(Kind kind) {
+        return filtersByName.computeIfAbsent(kind, unused -> LinkedHashMultimap.create());
+    }
+
+    private static Kind kind(ChannelFilter filter) {
+        return switch (filter.kind()) {
+            case CHANNEL -> Kind.CHANNEL;
+            case PATTERN -> Kind.PATTERN;
+            case SHARDED -> Kind.SHARDED;
+        };
+    }
+
+    private static String text(byte[] name) {
+        return new String(name, ISO_8859_1);
     }
 
     /** Replies with the batch after a position, as soon as there is one. Answers an earlier poll immediately. */
@@ -132,13 +171,74 @@ final class SubscriberSession implements DeliveryBuffer.Owner {
         return new Deliveries(isOpen() ? id : Deliveries.NO_SESSION, buffer.position(), batch, backend.isCutOff());
     }
 
-    private void enqueue(long subscription, @Nullable TopicMessage message, @Nullable MessageOrigin origin) {
-        if (!isSubscribed(subscription)) {
+    @Override
+    public Executor loop() {
+        return client.loop();
+    }
+
+    @Override
+    public void deliver(Publication message) {
+        if (message.isTooLong()) {
+            onDropped(message);
             return;
         }
-        buffer.add(subscription, message, origin);
+        // The node has dropped duplicate notifications. Their origins would displace the publishers in the client.
+        MessageOrigin origin = message.cache().isEmpty() ? message.origin() : null;
+        TopicMessage content = new TopicMessage(message.isSharded(), message.channel(), message.content());
+        enqueue(new Delivery(receivers(message), content, origin));
+    }
+
+    @Override
+    public void onDropped(Publication message) {
+        enqueue(Delivery.gap(receivers(message)));
+    }
+
+    @Override
+    public void onLoss() {
+        enqueue(Delivery.gap(List.copyOf(filters.keySet())));
+    }
+
+    @Override
+    public void onPossibleLoss() {
+        onLoss();
+    }
+
+    /** Returns the ids of the subscriptions that match a message, and may receive it. */
+    private List<Long> receivers(Publication message) {
+        List<ChannelFilter> matching = new ArrayList<>(
+                byName(message.isSharded() ? Kind.SHARDED : Kind.CHANNEL).get(text(message.channel())));
+        if (!message.isSharded()) {
+            byName(Kind.PATTERN).asMap().forEach((pattern, ofPattern) -> {
+                if (Channels.matches(pattern, message)) {
+                    matching.addAll(ofPattern);
+                }
+            });
+        }
+        return matching.stream()
+                .filter(filter -> message.cache().isEmpty() || mayReceive(filter, message))
+                .map(ChannelFilter::id)
+                .toList();
+    }
+
+    private boolean mayReceive(ChannelFilter filter, Publication notification) {
+        User user = client.user().get();
+        boolean isSelected = filter.cache().isEmpty()
+                ? notification.cache().equals(parent(defaultCache))
+                : parent(notification.source()).equals(parent(filter.cache()));
+        return isSelected && (user == null || user.hasPermission(Permission.READ, notification.source()));
+    }
+
+    private static String parent(String cache) {
+        return Database.of(cache).parent();
+    }
+
+    private void enqueue(Delivery delivery) {
+        if (delivery.subscriptions().isEmpty()) {
+            return;
+        }
+        buffer.add(delivery);
         client.account().update();
-        // Reply in a later task. All subscriptions must get the message in one delivery, or it looks like a duplicate.
+        // Reply in a later task, so that the reply includes the messages that already wait for the event loop.
         if (waiting != null && !isReplyScheduled) {
             isReplyScheduled = true;
             client.loop().execute(() -> {
@@ -156,7 +256,7 @@ final class SubscriberSession implements DeliveryBuffer.Owner {
 
     void close() {
         idleTimer.cancel(false);
-        List.copyOf(registrations.keySet()).forEach(this::remove);
+        List.copyOf(filters.keySet()).forEach(this::remove);
         buffer.close();
         answerWaitingPoll();
         client.account().updateNow();
@@ -164,7 +264,7 @@ final class SubscriberSession implements DeliveryBuffer.Owner {
 
     @Override
     public boolean isSubscribed(long subscription) {
-        return registrations.containsKey(subscription);
+        return filters.containsKey(subscription);
     }
 
     @Override
@@ -184,70 +284,5 @@ final class SubscriberSession implements DeliveryBuffer.Owner {
 
     private static boolean isLarge(TopicMessage message) {
         return message.content().length > MessageCodec.MAX_UNCHUNKED_BYTES;
-    }
-
-    /** The entry of one subscription in {@link Channels}. */
-    private final class Registration implements Channels.Subscriber {
-
-        private final ChannelFilter filter;
-
-        Registration(ChannelFilter filter) {
-            this.filter = filter;
-        }
-
-        Subscriptions.Kind kind() {
-            return switch (filter.kind()) {
-                case CHANNEL -> Subscriptions.Kind.CHANNEL;
-                case PATTERN -> Subscriptions.Kind.PATTERN;
-                case SHARDED -> Subscriptions.Kind.SHARDED;
-            };
-        }
-
-        String name() {
-            return new String(filter.name(), ISO_8859_1);
-        }
-
-        @Override
-        public Executor loop() {
-            return client.loop();
-        }
-
-        @Override
-        public void deliver(Publication message) {
-            if (!message.cache().isEmpty() && !mayReceive(message)) {
-                return;
-            }
-            if (message.isTooLong()) {
-                onLoss();
-            } else {
-                // The node has dropped duplicate notifications. Their origins would displace the client's publishers.
-                enqueue(
-                        filter.id(),
-                        new TopicMessage(message.isSharded(), message.channel(), message.content()),
-                        message.cache().isEmpty() ? message.origin() : null);
-            }
-        }
-
-        private boolean mayReceive(Publication notification) {
-            User user = client.user().get();
-            boolean isSelected = filter.cache().isEmpty()
-                    ? notification.cache().equals(parent(defaultCache))
-                    : parent(notification.source()).equals(parent(filter.cache()));
-            return isSelected && (user == null || user.hasPermission(Permission.READ, notification.source()));
-        }
-
-        private static String parent(String cache) {
-            return Database.of(cache).parent();
-        }
-
-        @Override
-        public void onLoss() {
-            enqueue(filter.id(), null, null);
-        }
-
-        @Override
-        public void onPossibleLoss() {
-            onLoss();
-        }
     }
 }

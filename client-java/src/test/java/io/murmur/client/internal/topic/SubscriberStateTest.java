@@ -118,7 +118,7 @@ class SubscriberStateTest {
             change.removed().forEach(channels::remove);
             for (ChannelFilter filter : change.added()) {
                 if (channels.put(filter.id(), (int) filter.name()[0]) == null && filter.isResumed()) {
-                    buffer.add(filter.id(), null, null);
+                    buffer.add(Delivery.gap(List.of(filter.id())));
                 }
             }
             return new Deliveries(session, 0, List.of(), false);
@@ -136,11 +136,12 @@ class SubscriberStateTest {
             MessageOrigin origin = new MessageOrigin(1, number);
             if (sequences.record(origin).isNew()) {
                 TopicMessage message = new TopicMessage(false, new byte[0], new byte[0]);
-                channels.forEach((id, subscribed) -> {
-                    if (subscribed == channel) {
-                        buffer.add(id, message, origin);
-                    }
-                });
+                List<Long> ids = channels.keySet().stream()
+                        .filter(id -> Objects.equals(channels.get(id), channel))
+                        .toList();
+                if (!ids.isEmpty()) {
+                    buffer.add(new Delivery(ids, message, origin));
+                }
             }
             assertThat(buffer.bytes()).isLessThan(2 * maxBytes);
         }

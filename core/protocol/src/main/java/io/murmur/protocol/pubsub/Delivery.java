@@ -13,4 +13,10 @@ import org.jspecify.annotations.Nullable;
 public record Delivery(
         List<Long> subscriptions,
         @Nullable TopicMessage message,
-        @Nullable MessageOrigin origin) {}
+        @Nullable MessageOrigin origin) {
+
+    /** Creates a gap for some subscriptions. */
+    public static Delivery gap(List<Long> subscriptions) {
+        return new Delivery(subscriptions, null, null);
+    }
+}

@@ -4,11 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Queues the deliveries for one client on a node. The client fetches them in batches. A batch is kept until the client
@@ -19,6 +17,7 @@ public final class DeliveryBuffer {
     /** Maximum size of a batch of several deliveries. */
     private static final int MAX_BATCH_BYTES = 4 << 20;
 
+    private static final int GAP_BYTES = 64;
     private static final int ID_BYTES = 16;
 
     /** Connects a buffer to its subscriptions and to the node's memory accounting. */
@@ -34,26 +33,10 @@ public final class DeliveryBuffer {
         default void released(TopicMessage message) {}
     }
 
-    /** A {@link Delivery} to which subscriptions can be added until it is sent. */
-    private record Entry(
-            Collection<Long> subscriptions,
-            @Nullable TopicMessage message,
-            @Nullable MessageOrigin origin) {
-
-        long size() {
-            return (message == null ? 0 : message.size()) + (long) ID_BYTES * subscriptions.size();
-        }
-
-        /** Returns whether this entry has the very same arrays as a message, or both are gaps. */
-        boolean holds(@Nullable TopicMessage other, @Nullable MessageOrigin otherOrigin) {
-            return Objects.equals(message, other) && Objects.equals(origin, otherOrigin);
-        }
-    }
-
     private final long maxBytes;
     private final Owner owner;
-    private final Deque<Entry> unsent = new ArrayDeque<>();
-    private final List<Entry> batch = new ArrayList<>();
+    private final Deque<Delivery> unsent = new ArrayDeque<>();
+    private final List<Delivery> batch = new ArrayList<>();
     private long position;
     private long bytes;
 
@@ -74,31 +57,30 @@ public final class DeliveryBuffer {
     }
 
     /**
-     * Queues a message. Consecutive calls for the same message produce one delivery.
-     *
-     * @param message null for a gap
+     * Queues a delivery. A message must be added once for all its subscriptions, because the client drops a second
+     * delivery with the same origin.
      */
-    public void add(long subscription, @Nullable TopicMessage message, @Nullable MessageOrigin origin) {
-        append(subscription, message, origin);
+    public void add(Delivery delivery) {
+        append(delivery);
         if (bytes > maxBytes) {
-            Set<Long> affected = new LinkedHashSet<>();
-            unsent.forEach(entry -> affected.addAll(entry.subscriptions()));
+            Set<Long> affected = new HashSet<>();
+            unsent.forEach(dropped -> affected.addAll(dropped.subscriptions()));
             release(unsent);
-            affected.stream().filter(owner::isSubscribed).forEach(id -> append(id, null, null));
+            append(Delivery.gap(affected.stream().filter(owner::isSubscribed).toList()));
         }
     }
 
-    private void append(long subscription, @Nullable TopicMessage message, @Nullable MessageOrigin origin) {
-        Entry last = unsent.peekLast();
-        if (last == null || !last.holds(message, origin) || last.subscriptions().size() == ChannelFilter.MAX_COUNT) {
-            last = new Entry(message == null ? new LinkedHashSet<>() : new ArrayList<>(1), message, origin);
-            if (message != null) {
-                owner.retained(message);
-            }
-            unsent.add(last);
-            bytes += last.size();
+    private void append(Delivery delivery) {
+        if (delivery.message() != null) {
+            owner.retained(delivery.message());
         }
-        bytes += last.subscriptions().add(subscription) ? ID_BYTES : 0;
+        unsent.add(delivery);
+        bytes += sizeOf(delivery);
+    }
+
+    private static long sizeOf(Delivery delivery) {
+        return (delivery.message() == null ? GAP_BYTES : delivery.message().size())
+                + (long) ID_BYTES * delivery.subscriptions().size();
     }
 
     /**
@@ -110,16 +92,13 @@ public final class DeliveryBuffer {
         if (acknowledged == position) {
             release(batch);
             long batchBytes = 0;
-            while (!unsent.isEmpty()
-                    && (batch.isEmpty() || batchBytes + unsent.element().size() <= MAX_BATCH_BYTES)) {
-                batchBytes += unsent.element().size();
+            while (!unsent.isEmpty() && (batch.isEmpty() || batchBytes + sizeOf(unsent.element()) <= MAX_BATCH_BYTES)) {
+                batchBytes += sizeOf(unsent.element());
                 batch.add(unsent.remove());
             }
             position += batch.isEmpty() ? 0 : 1;
         }
-        return batch.stream()
-                .map(entry -> new Delivery(List.copyOf(entry.subscriptions()), entry.message(), entry.origin()))
-                .toList();
+        return List.copyOf(batch);
     }
 
     /** Drops all deliveries. The buffer must not be polled afterwards. */
@@ -128,13 +107,13 @@ public final class DeliveryBuffer {
         release(unsent);
     }
 
-    private void release(Collection<Entry> entries) {
-        for (Entry entry : entries) {
-            bytes -= entry.size();
-            if (entry.message() != null) {
-                owner.released(entry.message());
+    private void release(Collection<Delivery> deliveries) {
+        for (Delivery delivery : deliveries) {
+            bytes -= sizeOf(delivery);
+            if (delivery.message() != null) {
+                owner.released(delivery.message());
             }
         }
-        entries.clear();
+        deliveries.clear();
     }
 }

@@ -59,6 +59,11 @@ public final class Channels implements PubSubBackend.Listener {
         /** Reports that messages were lost, or that a node that has published messages has failed. */
         void onLoss();
 
+        /** Reports that a message for this subscriber was dropped, because a later one had overtaken it. */
+        default void onDropped(Publication message) {
+            onLoss();
+        }
+
         /** Reports that a loss cannot be ruled out. It is too unlikely to justify closing a connection. */
         default void onPossibleLoss() {}
     }
@@ -200,7 +205,7 @@ public final class Channels implements PubSubBackend.Listener {
             if (arrival.isNew()) {
                 forEach(matching, subscriber -> subscriber.deliver(message));
             } else if (arrival == PublisherSequences.Arrival.LATE) {
-                forEach(matching, Subscriber::onLoss);
+                forEach(matching, subscriber -> subscriber.onDropped(message));
             }
         }
         return matching.size();
@@ -259,7 +264,8 @@ public final class Channels implements PubSubBackend.Listener {
         return new String(name, ISO_8859_1);
     }
 
-    private static boolean matches(String pattern, Publication message) {
+    /** Returns whether the channel of a message matches a pattern. */
+    public static boolean matches(String pattern, Publication message) {
         return CommandRequest.glob(pattern.getBytes(ISO_8859_1)).matches(message.channel());
     }
 
