@@ -17,7 +17,8 @@ import java.util.Optional;
  * Delays and dead letters require cluster version 5.
  *
  * <p>Share one view among threads: it combines their concurrent calls of {@code send}, {@code receive} and
- * {@code acknowledge} into fewer requests, which can add 5 % to the timeout of a call. See {@link CollectionView} for errors and thread-safety.
+ * {@code acknowledge} into fewer requests. A call may first wait for the previous request, for at most 5 % of its
+ * timeout. See {@link CollectionView} for errors and thread-safety.
  *
  * @param <E> the type of the message bodies
  */

@@ -58,7 +58,8 @@ class TransactionRetriesTest {
         ClientReply.Result inDoubt = new ClientReply.Failed(new Failure.Timeout(0, 0, Failure.Effect.UNKNOWN));
         onCommits(FakeNode.reset(), reply(inDoubt), reply(CONFLICT), reply(COMMITTED));
 
-        write(RequestOptions.defaults());
+        // A slow reply must not cause a further attempt.
+        write(RequestOptions.defaults().timeout(Duration.ofMinutes(3)));
 
         assertThat(runs).hasValue(2);
         assertThat(commits)

@@ -9,6 +9,7 @@ import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
 import io.murmur.client.InvalidRequestException;
+import io.murmur.client.ListView;
 import io.murmur.client.MapView;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
@@ -28,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -212,6 +214,37 @@ class JavaTransactionsTest {
     }
 
     @Test
+    void undecodableResultHasNoEffect() {
+        ListView<String> list = cache.listView("list", TEXT);
+        list.addLast("text");
+        map.put("a", "text");
+        cache.queueView("queue", TEXT).send("text");
+        List<Consumer<TransactionContext>> functions = List.of(
+                tx -> tx.view(cache.listView("list", Codec.decimal())).pollFirst(),
+                tx -> tx.get(cache, "map"),
+                tx -> tx.getAll(cache, List.of("queue")));
+
+        assertThat(functions)
+                .allSatisfy(function -> assertThatThrownBy(() -> client.transaction(function))
+                        .isInstanceOfSatisfying(
+                                InvalidRequestException.class,
+                                e -> assertThat(e.effect()).isEqualTo(MurmurException.Effect.NONE)));
+        assertThat(list.size()).isEqualTo(1);
+    }
+
+    @Test
+    void invalidatedTagIsAConflict() {
+        cache.put("tagged", "1", RequestOptions.defaults().tags("tag"));
+
+        client.transaction(tx -> {
+            tx.put(cache, "copy", tx.get(cache, "tagged").orElse("absent"));
+            inFirstRun(() -> cache.invalidateTag("tag"));
+        });
+
+        assertThat(cache.get("copy")).hasValue("absent");
+    }
+
+    @Test
     void setsTtlsAndTagsAsSingleOperationsDo() {
         client.createCache("expiring", CacheOptions.defaults().ttl(HOUR).replicas(2));
         Cache<String, String> expiring = client.cache("expiring", TEXT, TEXT);
@@ -289,7 +322,8 @@ class JavaTransactionsTest {
             assertThat(String.join(" ", events))
                     .containsSubsequence(":set", ":incrby", ":zadd")
                     .doesNotContain("hdel");
-            blocked.run("CONFIG SET notify-keyspace-events ");
+            assertThat(blocked.execute("CONFIG", "SET", "notify-keyspace-events", ""))
+                    .isEqualTo("OK");
         }
     }
 
@@ -297,9 +331,11 @@ class JavaTransactionsTest {
     void readsAndChecksAPagedString() throws Exception {
         try (RespClient redis = redis()) {
             redis.run("SETRANGE large 2000000 a");
+            redis.run("COPY large copy");
 
             client.transaction(tx -> {
                 String value = tx.get(cache, "large").orElseThrow();
+                assertThat(tx.getAll(cache, List.of("copy")).get("copy")).hasSameSizeAs(value);
                 inFirstRun(() -> cache.expire("large", HOUR));
                 tx.put(cache, "last", value.substring(2_000_000));
             });

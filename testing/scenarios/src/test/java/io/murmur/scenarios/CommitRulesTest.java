@@ -189,6 +189,17 @@ class CommitRulesTest {
     }
 
     @Test
+    void commitWithoutWritesStoresNoRecord() {
+        Client client = new Client(Mutant.NONE);
+        client.commit(0, 2, client.nodes.newOrigin(0), GUARD_IS_ABSENT);
+
+        // A record would supersede this commit.
+        client.commit(0, 1, client.nodes.newOrigin(0), GUARD_IS_ABSENT, INCREMENT);
+
+        assertThat(client.counter()).isEqualTo(1);
+    }
+
+    @Test
     void attemptCannotRunOnceItsRecordMayHaveExpired() {
         assertThat(attemptFrom(Mutant.NONE, Duration.ofHours(-1)))
                 .isInstanceOfSatisfying(

@@ -4,7 +4,6 @@ import io.murmur.client.IndexRange;
 import io.murmur.client.ListView;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.options.DefaultIndexRange;
-import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.DataType;
 import io.murmur.model.NameFormat;
 import io.murmur.protocol.ClientReply.Elements;
@@ -114,7 +113,7 @@ public record DefaultListView<E>(ViewRequests requests, CheckedCodec<E> codec) i
     }
 
     private E previous(Elements result) {
-        return DataErrors.afterChange(() -> decode(result.elements().get(0)));
+        return requests.afterChange(() -> decode(result.elements().get(0)));
     }
 
     @Override

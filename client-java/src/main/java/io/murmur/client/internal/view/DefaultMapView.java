@@ -4,7 +4,6 @@ import io.murmur.client.MapView;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.TtlResult;
 import io.murmur.client.internal.options.Durations;
-import io.murmur.client.internal.result.DataErrors;
 import io.murmur.client.internal.view.ViewRequests.FieldUpdate;
 import io.murmur.model.DataType;
 import io.murmur.protocol.AtomicOperation;
@@ -239,7 +238,7 @@ public record DefaultMapView<F, V>(ViewRequests requests, CheckedCodec<F> fieldC
         Elements result = exchange(requests, condition, List.of(next), ClientRequest.TTL_NONE);
         Supplier<Optional<V>> previous = () ->
                 result.elements().stream().findFirst().map(found -> valueCodec.decode(found.value(), found.name()));
-        return result.number() > 0 ? DataErrors.afterChange(previous) : previous.get();
+        return result.number() > 0 ? requests.afterChange(previous) : previous.get();
     }
 
     private static Elements exchange(

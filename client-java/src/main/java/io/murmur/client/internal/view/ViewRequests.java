@@ -156,7 +156,12 @@ public final class ViewRequests {
     /** Runs an operation that removes elements, and decodes them. */
     <T> List<T> take(Opcode type, Function<ViewElement, T> decode, long... parameters) {
         Stream<ViewElement> taken = elements(type, List.of(), parameters);
-        return DataErrors.afterChange(() -> taken.map(decode).toList());
+        return afterChange(() -> taken.map(decode).toList());
+    }
+
+    /** Decodes the result of a change. A failure reports the change, unless a transaction has yet to commit it. */
+    <T> T afterChange(Supplier<T> decoder) {
+        return transaction == null ? DataErrors.afterChange(decoder) : decoder.get();
     }
 
     /**

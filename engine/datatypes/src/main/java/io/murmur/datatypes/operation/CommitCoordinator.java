@@ -109,7 +109,8 @@ public final class CommitCoordinator {
         CommitId id = commit.commitId();
         IdempotencyKey origin = commit.origin();
         CompletionRecord record = null;
-        if (id != null && origin != null) {
+        // Only a write needs a record, and a user who may only read must not be able to store one.
+        if (id != null && origin != null && commit.requests().stream().anyMatch(ClientRequest.OneKey::isWrite)) {
             long excessMillis = origin.version().wallMillis() - clock.wallMillis() - CompletionRecord.MAX_LEAD_MILLIS;
             if (excessMillis > 0) {
                 reply.accept(new ClientReply.Failed(new Failure.ClockDrift(excessMillis, Failure.Effect.NONE)));

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * and stores the changes only if every step has its expected result.
  *
  * <p>A run ends early when a page is missing, and after a few milliseconds of work. The next run continues with the
- * same step, and repeats earlier steps only for keys whose values have changed. Runs never overlap.
+ * same step, and repeats earlier steps only for keys whose values have changed. It repeats all steps if it has another
+ * time, because fields may have expired while the keys were not locked. Runs never overlap.
  */
 final class CommitTask implements CommitCoordinator.Task {
     private static final int NO_STEP = -1;
@@ -40,7 +41,13 @@ final class CommitTask implements CommitCoordinator.Task {
     /** The index of the key at which the last run ended early. */
     private int nextKey;
 
-    private int sliceCost;
+    /** The time of the runs that have staged the keys. */
+    private long stagedMillis;
+
+    /** The total size of the changed values of the keys whose steps have all been applied. */
+    private long sealedBytes;
+
+    private long sliceCost;
 
     /**
      * Creates the function.
@@ -83,12 +90,19 @@ final class CommitTask implements CommitCoordinator.Task {
         if (earlier != null) {
             return earlier;
         }
+        if (run.wallMillis() != stagedMillis) {
+            discardStagedKeys();
+            stagedMillis = run.wallMillis();
+        }
         int conflict = applySteps(run);
         Result result = conflict == NO_STEP ? finish(run) : abort(run, conflict);
-        // If the transaction restarts, its TTLs count from the later time.
-        keys.forEach(each -> each.staged = null);
-        nextKey = 0;
+        discardStagedKeys();
         return result;
+    }
+
+    private void discardStagedKeys() {
+        keys.forEach(StepsOfKey::discard);
+        nextKey = 0;
     }
 
     /** Returns a step that has an unexpected result, or {@link #NO_STEP} after applying all. */
@@ -137,6 +151,7 @@ final class CommitTask implements CommitCoordinator.Task {
         private final List<Integer> steps = new ArrayList<>(2);
         private @Nullable StagedKey staged;
         private int appliedCount;
+        private int bytes;
 
         /** The failure of the first blind write that was rejected. */
         private @Nullable Failure rejection;
@@ -145,13 +160,24 @@ final class CommitTask implements CommitCoordinator.Task {
             this.key = key;
         }
 
+        void discard() {
+            staged = null;
+            appliedCount = 0;
+            rejection = null;
+            setBytes(0);
+        }
+
+        private void setBytes(int newBytes) {
+            sealedBytes += newBytes - bytes;
+            bytes = newBytes;
+        }
+
         /** Applies the remaining steps. Returns the first that has an unexpected result, or {@link #NO_STEP}. */
         int apply(TransactionRun run) {
             Cell.Live cell = Cell.visible(run.get(key), run.wallMillis());
             if (staged == null || !staged.isBasedOn(cell)) {
+                discard();
                 staged = new StagedKey(key, cell, environment);
-                appliedCount = 0;
-                rejection = null;
             }
             for (; appliedCount < steps.size(); appliedCount++) {
                 if (sliceCost > StagedKey.MAX_SLICE_COST) {
@@ -174,6 +200,9 @@ final class CommitTask implements CommitCoordinator.Task {
                             : failed.failure();
                 }
             }
+            // Small steps can change whole pages of many keys, so a check at the end would not bound the memory.
+            setBytes(staged.seal());
+            TransactionRun.checkWrittenBytes(sealedBytes);
             return NO_STEP;
         }
     }

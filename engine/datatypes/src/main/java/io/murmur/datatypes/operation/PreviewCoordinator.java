@@ -162,7 +162,7 @@ public final class PreviewCoordinator {
                 staged = new StagedKey(preview.key(), cell, environment);
                 appliedCount = 0;
             }
-            for (int cost = 0; cost <= StagedKey.MAX_SLICE_COST; ) {
+            for (long cost = 0; cost <= StagedKey.MAX_SLICE_COST; ) {
                 StagedKey.Applied applied = staged.apply(preview.requests().get(appliedCount), clock.wallMillis());
                 cost += applied.cost();
                 if (++appliedCount == preview.requests().size()) {

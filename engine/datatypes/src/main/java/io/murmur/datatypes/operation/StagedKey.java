@@ -5,6 +5,7 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.page.DetachedPages;
 import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.page.TransactionRun;
+import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -18,6 +19,7 @@ import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.ViewElement;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumSettings;
@@ -47,7 +49,7 @@ final class StagedKey {
     private static final Result DONE = new ClientReply.Changed(true, null, null);
 
     /**
-     * The surroundings of one request.
+     * The settings and pages that one request uses.
      *
      * @param arrivalMillis the time at which the request arrived
      */
@@ -58,7 +60,7 @@ final class StagedKey {
      *
      * @param cost a rough estimate of the CPU time in microseconds, which does not depend on a clock
      */
-    record Applied(Result result, KeyEffect effect, int cost) {}
+    record Applied(Result result, KeyEffect effect, long cost) {}
 
     private final Key key;
     private final Cell.@Nullable Live base;
@@ -94,10 +96,10 @@ final class StagedKey {
 
     /** Returns whether this is a copy of the given value. */
     boolean isBasedOn(Cell.@Nullable Live cell) {
-        return base == null || cell == null
-                ? base == null && cell == null
-                : base.expiresAtMillis() == cell.expiresAtMillis()
-                        && base.value().equals(cell.value());
+        return (base == null || cell == null)
+                ? (base == null && cell == null)
+                : (base.expiresAtMillis() == cell.expiresAtMillis()
+                        && base.value().equals(cell.value()));
     }
 
     /** Returns the approximate memory that the copy holds. */
@@ -112,8 +114,9 @@ final class StagedKey {
     /** Applies an operation. May throw {@link io.murmur.datatypes.tree.MissingPages}. */
     Applied apply(ClientRequest.OneKey request, long nowMillis) {
         Cell.Live before = Cell.visible(current, nowMillis);
-        Update<Result> update = compute(request, before, nowMillis);
-        int cost = 1 + weightOf(before) / BYTES_PER_COST + costOf(request, update.result());
+        DetachedPages.Context pages = detached.pages(key);
+        Update<Result> update = compute(request, before, pages, nowMillis);
+        long cost = 1 + (weightOf(before) + pages.readBytes()) / BYTES_PER_COST + costOf(request, update.result());
         switch (update) {
             case Update.Keep<Result> ignored -> {
                 return new Applied(update.result(), KeyEffect.NONE, cost);
@@ -139,22 +142,23 @@ final class StagedKey {
         return new Applied(update.result(), effect, cost);
     }
 
-    private static int costOf(ClientRequest.OneKey request, Result result) {
-        if (request instanceof ClientRequest.View view) {
-            int returned = result instanceof ClientReply.Elements found
-                    ? found.elements().size()
-                    : 0;
-            return VIEW_COST + view.operation().elements().size() + returned;
+    private static long costOf(ClientRequest.OneKey request, Result result) {
+        if (!(request instanceof ClientRequest.View view)) {
+            return 0;
         }
-        return result instanceof ClientReply.Value value ? weightOf(value.cell()) / BYTES_PER_COST : 0;
+        List<ViewElement> returned = result instanceof ClientReply.Elements found ? found.elements() : List.of();
+        return VIEW_COST + costOf(view.operation().elements()) + costOf(returned);
     }
 
-    private Update<Result> compute(ClientRequest.OneKey request, Cell.@Nullable Live cell, long nowMillis) {
+    private static long costOf(List<ViewElement> elements) {
+        return elements.size() + ViewElement.totalBytes(elements) / BYTES_PER_COST;
+    }
+
+    private Update<Result> compute(
+            ClientRequest.OneKey request, Cell.@Nullable Live cell, PageContext pages, long nowMillis) {
         return switch (request) {
             case ClientRequest.Get ignored -> {
-                Cell.Live whole = cell == null
-                        ? null
-                        : cell.withValue(PagedStringReplies.flatten(cell.value(), detached.pages(key)));
+                Cell.Live whole = cell == null ? null : cell.withValue(PagedStringReplies.flatten(cell.value(), pages));
                 yield new Update.Keep<>(new ClientReply.Value(whole, null, 0));
             }
             case ClientRequest.Put put -> {
@@ -175,7 +179,7 @@ final class StagedKey {
                 Failure rejection = ViewFunction.rejection(view, settings);
                 yield rejection != null
                         ? rejected(rejection)
-                        : ViewFunction.of(view, settings, detached.pages(key), environment.arrivalMillis())
+                        : ViewFunction.of(view, settings, pages, environment.arrivalMillis())
                                 .apply(cell, nowMillis);
             }
         };
@@ -227,12 +231,22 @@ final class StagedKey {
         return value.isPaged() && !detached.isEmpty() ? detached.attach(StoredRoot.of(value), key) : value;
     }
 
-    /** Stores the copy in a transaction, if an operation has changed it. */
+    /** Ends the operations, and drops the unreachable pages. Returns the size of the changed value, or 0. */
+    int seal() {
+        if (!isChanged || current == null) {
+            return 0;
+        }
+        current = current.withValue(attach(current.value()));
+        detached = newDetachedPages();
+        return current.value().length();
+    }
+
+    /** Stores the {@linkplain #seal sealed} copy in a transaction, if an operation has changed it. */
     void writeTo(TransactionRun run) {
         if (isChanged && current == null) {
             run.put(key, new Cell.Tombstone(Version.ZERO));
         } else if (isChanged && current != null) {
-            TypedValue value = TagEnvelope.wrap(attach(current.value()), Objects.requireNonNullElse(tags, List.of()));
+            TypedValue value = TagEnvelope.wrap(current.value(), Objects.requireNonNullElse(tags, List.of()));
             run.put(key, current.withValue(value), tags == null);
         }
     }

@@ -67,6 +67,7 @@ public final class DetachedPages {
     public final class Context implements PageContext {
         private final Key key;
         private PageContext current;
+        private long readBytes;
 
         private Context(Key key) {
             this.key = key;
@@ -78,6 +79,11 @@ public final class DetachedPages {
             current = stored.pages(key);
         }
 
+        /** Returns the total size of the pages that were looked up. */
+        public long readBytes() {
+            return readBytes;
+        }
+
         @Override
         public TreeShape shape() {
             return current.shape();
@@ -85,8 +91,10 @@ public final class DetachedPages {
 
         @Override
         public @Nullable Page page(PageName name) {
-            Page page = pages.get(name);
-            return page != null ? page : current.page(name);
+            Page own = pages.get(name);
+            Page page = own != null ? own : current.page(name);
+            readBytes += page == null ? 0 : page.content().length;
+            return page;
         }
 
         @Override

@@ -141,7 +141,12 @@ public final class TransactionRun {
         if (used.size() > TransactionFunction.MAX_KEYS) {
             throw tooLarge("access at most " + TransactionFunction.MAX_KEYS + " keys");
         }
-        if (writtenBytes > TransactionFunction.MAX_WRITTEN_BYTES) {
+        checkWrittenBytes(writtenBytes);
+    }
+
+    /** Fails the current run if a transaction may not write so many bytes. */
+    public static void checkWrittenBytes(long bytes) {
+        if (bytes > TransactionFunction.MAX_WRITTEN_BYTES) {
             throw tooLarge("write at most " + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB");
         }
     }

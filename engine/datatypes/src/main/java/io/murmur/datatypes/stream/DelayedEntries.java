@@ -2,6 +2,7 @@ package io.murmur.datatypes.stream;
 
 import io.murmur.datatypes.tree.Root;
 import io.murmur.datatypes.tree.StoredRoot;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -46,12 +47,16 @@ public final class DelayedEntries {
     public void addAll(List<StreamEntry> entries) {
         Section delayed = section();
         delayed.prefetch(entries.stream().map(StreamEntry::id).toList(), false);
-        for (StreamEntry entry : entries) {
-            StreamId id = entry.id();
+        StreamId previous = null;
+        for (StreamEntry entry :
+                entries.stream().sorted(Comparator.comparing(StreamEntry::id)).toList()) {
+            // Continuing after the previous entry keeps the time linear if a dump repeats one ID.
+            StreamId id = previous == null || entry.id().isAfter(previous) ? entry.id() : previous.next();
             while (delayed.contains(id.bytes())) {
                 id = id.next();
             }
             delayed.put(id.bytes(), StreamEntry.encode(entry.fields()));
+            previous = id;
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.datatypes.tree.CollectionId;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -167,6 +169,19 @@ class QueueOperationsTest {
         assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY).number()).isZero();
         assertThat(counts()).containsExactly(2L, 1L, 1L);
         assertThatThrownBy(() -> send(Opcode.QUEUE_SEND_DELAYED, 1, 1)).hasMessageContaining("last possible ID");
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void restoresManyDelayedEntriesWithOneIdInLinearTime() {
+        StreamEntry entry = new StreamEntry(new StreamId(nowMillis, 0), List.of(new byte[1], new byte[1]));
+
+        long dueCount = change(stream -> {
+            stream.delayed().addAll(Collections.nCopies(50_000, entry));
+            return stream.delayed().dueCount(nowMillis);
+        });
+
+        assertThat(dueCount).isEqualTo(50_000);
     }
 
     @Test
