@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -18,18 +19,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the {@linkplain Cell#isPinned pinned} cells that an eviction by age would hide (decision 0073). For each cache
- * that evicts, it keeps a lower bound on the timestamps of each slot's pinned cells. A slot is scanned when it is first
- * listed, and again only when a cutoff reaches its bound. Confined to the shard's thread.
+ * Finds a cache's {@linkplain PinnedCells pinned} cells (decision 0073). A slot is scanned when it is first listed, and
+ * skipped from then on while it has no pinned cell. Confined to the shard's thread.
  */
 final class PinnedSlots implements CellObserver {
 
     private final CacheScan scan;
-    private final Map<String, @Nullable Bound[]> byCache = new HashMap<>();
+    private final Map<String, @Nullable SlotState[]> byCache = new HashMap<>();
 
-    /** The oldest pinned cell among those that one slot's scans have found, and those written since the first began. */
-    private static final class Bound {
-        private long timestamp = Long.MAX_VALUE;
+    /** What is known about one slot of a cache. */
+    private static final class SlotState {
+        /** Whether a pinned cell has been found by the scan, or written since the scan began. */
+        private boolean hasPinnedCell;
 
         /** Whether the whole slot has been scanned, which may take several requests. */
         private boolean isComplete;
@@ -38,9 +39,7 @@ final class PinnedSlots implements CellObserver {
         private @Nullable Key scannedUpTo;
 
         void add(Key key, Cell cell) {
-            if (key.isEntry() && Cell.isPinned(cell)) {
-                timestamp = Math.min(timestamp, cell.version().timestamp());
-            }
+            hasPinnedCell = hasPinnedCell || (key.isEntry() && PinnedCells.isPinned(cell));
         }
 
         void addScanned(KeyedCell entry) {
@@ -71,24 +70,24 @@ final class PinnedSlots implements CellObserver {
 
     @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
-        @Nullable Bound[] bounds = Cell.isPinned(written) ? byCache.get(key.cache()) : null;
-        Bound bound = bounds == null ? null : bounds[key.slot()];
-        if (bound != null) {
-            bound.add(key, written);
+        @Nullable SlotState[] states = byCache.get(key.cache());
+        SlotState state = states == null ? null : states[key.slot()];
+        if (state != null) {
+            state.add(key, written);
         }
     }
 
-    /** Does nothing, because a lower bound stays valid when cells are removed. */
+    /** Does nothing, because removing cells adds no pinned one. */
     @Override
     public void changed(int firstSlot, int lastSlot) {}
 
-    /** Discards the bounds of all caches except the given ones. */
+    /** Discards the states of all caches except the given ones. */
     void retain(Set<String> caches) {
         byCache.keySet().retainAll(caches);
     }
 
     /**
-     * Visits the cells of those slots that may have a pinned cell up to the request's cutoff.
+     * Visits the cells of those slots that may have a pinned cell.
      *
      * @see CacheScan#run
      */
@@ -99,23 +98,23 @@ final class PinnedSlots implements CellObserver {
             BooleanSupplier isActive,
             Predicate<KeyedCell> visitor,
             CacheScan.Callback callback) {
-        @Nullable Bound[] bounds = byCache.computeIfAbsent(request.cache(), cache -> new Bound[Slots.COUNT]);
+        @Nullable SlotState[] states = byCache.computeIfAbsent(request.cache(), cache -> new SlotState[Slots.COUNT]);
         Key after = request.after();
         BitSet due = new BitSet();
-        Map<Integer, Bound> recomputed = new HashMap<>();
+        Map<Integer, SlotState> recomputed = new HashMap<>();
         for (int slot = slots.next(after == null ? 0 : after.slot()); slot < Slots.COUNT; slot = slots.next(slot + 1)) {
-            Bound bound = bounds[slot];
-            if (bound != null && bound.isComplete && bound.timestamp > request.cutoff()) {
+            SlotState state = states[slot];
+            if (state != null && state.isComplete && !state.hasPinnedCell) {
                 continue;
             }
             due.set(slot);
             if (after == null || after.slot() != slot) {
-                // An incomplete bound is kept, so that concurrent listings do not undo each other's progress.
-                bound = bound == null || bound.isComplete ? new Bound() : bound;
-                bounds[slot] = bound;
-                recomputed.put(slot, bound);
-            } else if (bound != null && bound.hasScanned(after)) {
-                recomputed.put(slot, bound);
+                // An incomplete state is kept, so that concurrent listings do not undo each other's progress.
+                state = state == null || state.isComplete ? new SlotState() : state;
+                states[slot] = state;
+                recomputed.put(slot, state);
+            } else if (state != null && state.hasScanned(after)) {
+                recomputed.put(slot, state);
             }
         }
         if (due.isEmpty()) {
@@ -123,17 +122,17 @@ final class PinnedSlots implements CellObserver {
             return;
         }
         Predicate<KeyedCell> recorder = entry -> {
-            Bound bound = recomputed.get(entry.key().slot());
-            if (bound != null) {
-                bound.addScanned(entry);
+            SlotState state = recomputed.get(entry.key().slot());
+            if (state != null) {
+                state.addScanned(entry);
             }
             return visitor.test(entry);
         };
         scan.run(
                 ring, request.cache(), KeyKind.ENTRY, SlotSet.of(due), after, isActive, recorder, (result, endSlot) -> {
-                    recomputed.forEach((slot, bound) -> {
+                    recomputed.forEach((slot, state) -> {
                         if (slot < endSlot) {
-                            bound.complete();
+                            state.complete();
                         }
                     });
                     callback.accept(result, endSlot);

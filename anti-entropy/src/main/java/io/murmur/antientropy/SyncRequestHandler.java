@@ -2,12 +2,12 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;
@@ -497,19 +497,16 @@ final class SyncRequestHandler {
                         entry -> offer(entry, m, glob, page),
                         reply);
             } else {
-                // Cells that will soon be due are renewed along with the others, so that their slot is rarely scanned.
-                long now = Version.before(environment.clock().wallMillis()).timestamp();
-                long upTo = m.cutoff() + Math.max(0, now - m.cutoff()) / 2;
-                pinnedSlots.scan(
-                        ring, m, slots, this::isActive, entry -> offerIfPinned(entry, upTo, page, m.limit()), reply);
+                pinnedSlots.scan(ring, m, slots, this::isActive, entry -> offerIfPinned(entry, page, m.limit()), reply);
             }
         }
 
-        /** Adds a pinned entry that is not newer than a timestamp, and returns whether the listing continues. */
-        private boolean offerIfPinned(KeyedCell entry, long upTo, BoundedPage<Head> page, int limit) {
-            if (!entry.key().isEntry()
-                    || !Cell.isPinned(entry.cell())
-                    || entry.cell().version().timestamp() > upTo) {
+        /**
+         * Adds an entry if it is pinned, and returns whether the listing continues. Cells above the cutoff are listed too,
+         * because a failed write may have replaced an acknowledged cell on this replica only.
+         */
+        private boolean offerIfPinned(KeyedCell entry, BoundedPage<Head> page, int limit) {
+            if (!entry.key().isEntry() || !PinnedCells.isPinned(entry.cell())) {
                 return skipUnmatched(entry, page, limit, MAX_UNPINNED_BYTES);
             }
             Head head = Head.of(entry);

@@ -3,6 +3,7 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.engine.EngineShard;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
@@ -16,7 +17,6 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

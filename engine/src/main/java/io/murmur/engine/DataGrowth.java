@@ -1,11 +1,11 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.storage.GrowthRule;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.murmur.engine;
 
 import io.murmur.cache.eviction.ShardSample;
+import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
@@ -103,7 +104,7 @@ final class KeyCountEstimator {
                                 && ring.isOwner(self, partition, ring.replicas())
                                 && (slots == null || slots.get(ring.firstSlot(partition))),
                         name -> !SystemCache.is(name),
-                        Cell::isPinned,
+                        PinnedCells::isPinned,
                         SAMPLE_SIZE,
                         found -> counts.complete(found == null ? Map.of() : count(found))));
         return counts;

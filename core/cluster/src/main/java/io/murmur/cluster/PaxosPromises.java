@@ -23,8 +23,8 @@ public interface PaxosPromises {
     void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback);
 
     /**
-     * Stops acknowledging a cache's {@linkplain io.murmur.model.Cell#isPinned pinned} cells up to {@code timestamp},
-     * because an eviction by age is about to hide them. Takes effect immediately. After a restart, and on the replicas
+     * Stops acknowledging a cache's {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cells up to {@code timestamp},
+     * because an eviction by age may hide them. Takes effect immediately. After a restart, and on the replicas
      * that take over from this one, the floor covers the timestamp.
      *
      * @param callback receives whether the fence is durable

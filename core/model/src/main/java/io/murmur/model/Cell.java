@@ -141,16 +141,6 @@ public sealed interface Cell {
         return -evicted.wallMillis();
     }
 
-    /**
-     * Returns whether an evicting {@link RangeTombstone} must not hide a cell: a stream without a TTL, which may be a
-     * queue, or a transaction's intent, which may contain one. Applies from cluster version 5 (decision 0073).
-     */
-    static boolean isPinned(@Nullable Cell cell) {
-        return cell instanceof Live live
-                && (live.kind() == TypedValue.Kind.STREAM || live.kind() == TypedValue.Kind.LOCK)
-                && live.expiresAtMillis == NEVER;
-    }
-
     /** Returns whether a cell is an {@linkplain #evictionTombstoneExpiry eviction tombstone}. */
     static boolean isEvictionTombstone(@Nullable Cell cell) {
         return cell instanceof Live live && live.kind() == TypedValue.Kind.EVICTED;

@@ -2,6 +2,7 @@ package io.murmur.node.redis;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -17,7 +18,6 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.read.CountCall;
 import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;

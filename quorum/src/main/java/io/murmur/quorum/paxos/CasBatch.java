@@ -1,6 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import com.google.common.collect.Iterables;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;

@@ -2,6 +2,7 @@ package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;

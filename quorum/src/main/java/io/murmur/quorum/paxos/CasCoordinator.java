@@ -2,6 +2,7 @@ package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;

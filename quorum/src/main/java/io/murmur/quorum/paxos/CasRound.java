@@ -1,6 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 
 /**

@@ -46,9 +46,9 @@ public record KeysCall(
     }
 
     /**
-     * Creates a request for the keys whose {@linkplain io.murmur.model.Cell#isPinned pinned} cells an eviction up to
-     * the timestamp {@code cutoff} would hide. No further such cell can be acknowledged in the listed slots. The pages
-     * may also contain other keys.
+     * Creates a request for the keys of {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cells, except those that
+     * a majority of each region stores with a timestamp above {@code cutoff}. Afterwards, no pinned cell up to that
+     * timestamp can be acknowledged in the listed slots.
      */
     public static KeysCall ofPinned(
             String cache, SlotSet slots, @Nullable Key after, int limit, long deadlineNanos, long cutoff) {

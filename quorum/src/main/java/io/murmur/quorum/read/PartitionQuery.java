@@ -62,7 +62,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
      *
      * @param partitions in ascending order; the reply may cover only the first ones
      */
-    record ShardReply<R extends SyncReply.KeysReply>(List<Integer> partitions, R reply) {}
+    record ShardReply<R extends SyncReply.KeysReply>(NodeId from, List<Integer> partitions, R reply) {}
 
     /** The state of one partition. Sets of replicas are bit masks of indexes in the plan. */
     private static final class Responses {
@@ -197,7 +197,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
     private void onReply(NodeId from, List<Integer> requested, Message.Reply reply) {
         R valid = ifValid(reply);
         if (valid != null) {
-            addReply(from, new ShardReply<>(valid.shard().select(requested), valid));
+            addReply(new ShardReply<>(from, valid.shard().select(requested), valid));
         } else {
             addRejection(from, requested, reply);
         }
@@ -211,13 +211,13 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         }
     }
 
-    private void addReply(NodeId from, ShardReply<R> reply) {
+    private void addReply(ShardReply<R> reply) {
         boolean isNeeded = false;
         for (Integer partition : reply.partitions()) {
             Responses responses = pending.get(partition);
             if (responses != null) {
                 isNeeded = true;
-                responses.replied |= 1 << responses.plan.indexOf(from);
+                responses.replied |= 1 << responses.plan.indexOf(reply.from());
                 if (responses.rule.isMetBy(responses.replied, responses.plan)) {
                     pending.remove(partition);
                 }

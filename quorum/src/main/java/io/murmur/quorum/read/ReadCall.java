@@ -1,6 +1,7 @@
 package io.murmur.quorum.read;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -17,7 +18,6 @@ import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.murmur.quorum.replica;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
+import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerReply.SettledState;
@@ -171,8 +172,10 @@ public final class CasAcceptor implements PaxosPromises {
     /** Returns the {@linkplain #fence fence} that preempts a cell, or null if none does. */
     @Nullable
     Version preemptingFence(Key key, Cell cell) {
-        Long fence = Cell.isPinned(cell) ? fences.get(key.cache()) : null;
-        return fence == null || cell.version().timestamp() > fence ? null : new Version(fence, NodeId.GREATEST);
+        Long fence = fences.get(key.cache());
+        return fence != null && cell.version().timestamp() <= fence && PinnedCells.isPinned(cell)
+                ? new Version(fence, NodeId.GREATEST)
+                : null;
     }
 
     /** Records that a cell or ballot with this version has arrived. */

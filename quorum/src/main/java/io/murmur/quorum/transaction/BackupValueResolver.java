@@ -1,9 +1,9 @@
 package io.murmur.quorum.transaction;
 
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

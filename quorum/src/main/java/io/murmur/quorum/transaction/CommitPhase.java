@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Sets;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
@@ -13,7 +14,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -11,7 +12,6 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;

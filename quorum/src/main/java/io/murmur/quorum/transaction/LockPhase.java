@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
@@ -12,7 +13,6 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.paxos.TransactionStep;
 import java.util.HashSet;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.message.TransactionMessage.Status;
@@ -10,7 +11,6 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -6,6 +6,7 @@ import static io.murmur.quorum.ShardTestBench.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest.Heads;
@@ -20,7 +21,6 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

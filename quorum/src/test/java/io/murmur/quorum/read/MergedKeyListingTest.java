@@ -60,7 +60,9 @@ class MergedKeyListingTest {
         return MergedKeyListing.of(
                 RING,
                 RING.slotsOf(partitions),
-                Stream.of(pages).map(page -> new ShardReply<>(partitions, page)).toList(),
+                Stream.of(pages)
+                        .map(page -> new ShardReply<>(Layouts.node(1), partitions, page))
+                        .toList(),
                 limit);
     }
 

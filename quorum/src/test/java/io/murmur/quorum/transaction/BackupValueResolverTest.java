@@ -2,13 +2,13 @@ package io.murmur.quorum.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -13,6 +13,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.CellId;
@@ -96,7 +97,6 @@ import io.murmur.protocol.wire.ViewCodec;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TagEnvelope;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.quorum.transaction.Decide;
 import io.murmur.quorum.transaction.LockResolver;
 import io.murmur.simulation.ClusterScenario;
@@ -2517,6 +2517,23 @@ enum Mutant {
                 } else {
                     environment.network().send(to, message);
                 }
+            });
+        }
+    },
+
+    /** A replica does not list a queue whose cell is above the cutoff, although no other replica may have that cell. */
+    LIST_ONLY_OLD_QUEUES("QueueEvictionTest#keepsQueueWhoseFailedWriteReachedOneReplica") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            long[] cutoff = {Long.MAX_VALUE};
+            return environment.withNetwork((to, message) -> {
+                if (message instanceof SyncRequest.Heads m && m.cutoff() != 0) {
+                    cutoff[0] = m.cutoff();
+                }
+
+                environment
+                        .network()
+                        .send(to, withHeads(message, head -> head.version().timestamp() <= cutoff[0]));
             });
         }
     },

@@ -2,6 +2,8 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.PinnedCells;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
@@ -35,7 +37,6 @@ import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
@@ -50,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +78,43 @@ class QueueEvictionTest {
         cluster.evictByAge();
 
         assertThat(cluster.size(QUEUE)).isEqualTo(mutant == Mutant.NONE ? 1 : 0);
+    }
+
+    /** The two replicas that list their queues are one that missed the queue, and one that alone has a newer cell. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "LIST_ONLY_OLD_QUEUES"})
+    void keepsQueueWhoseFailedWriteReachedOneReplica(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        NodeId first = cluster.replicas.getFirst();
+        NodeId last = cluster.replicas.getLast();
+        cluster.write(QUEUE, cluster.oldCell(queue()), List.of(first, last));
+        cluster.world.kill(last);
+        cluster.world.run(Duration.ofSeconds(3));
+        Version beforeFlood = cluster.version(Duration.ZERO);
+        cluster.flood(2 * MAX_ENTRIES, cluster.replicas.subList(0, 2));
+        cluster.world.run(Duration.ofSeconds(1));
+        cluster.write(QUEUE, new Cell.Live(cluster.version(Duration.ZERO), Cell.NEVER, queue()), List.of(first));
+
+        cluster.awaitEvictionUpTo(beforeFlood);
+        cluster.world.kill(first);
+        cluster.world.start(last);
+        cluster.world.run(Duration.ofSeconds(3));
+        cluster.coordinator = last;
+
+        assertThat(cluster.size(QUEUE)).isEqualTo(mutant == Mutant.NONE ? 1 : 0);
+    }
+
+    @Test
+    void doesNotRenewRecentlyWrittenQueue() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        Version beforeFlood = cluster.version(Duration.ZERO);
+        cluster.flood(2 * MAX_ENTRIES, cluster.replicas);
+        cluster.world.run(Duration.ofSeconds(1));
+        cluster.write(QUEUE, new Cell.Live(cluster.version(Duration.ZERO), Cell.NEVER, queue()), cluster.replicas);
+
+        cluster.awaitEvictionUpTo(beforeFlood);
+
+        assertThat(cluster.atomicOperations()).isZero();
     }
 
     @Test
@@ -125,6 +164,21 @@ class QueueEvictionTest {
         cluster.evictByAge();
 
         assertThat(cluster.size(QUEUE)).isEqualTo(mutant == Mutant.NONE ? 1 : 0);
+    }
+
+    /** Otherwise every transaction would make the replicas scan its slots. */
+    @Test
+    void intentIsPinnedOnlyIfItContainsQueue() {
+        Version version = Version.before(1);
+        Cell.Live queue = new Cell.Live(version, Cell.NEVER, queue());
+        Cell.Live string = queue.withValue(TypedValue.string(new byte[1]));
+
+        assertThat(Stream.of(
+                        new TransactionLock(version, QUEUE, queue, null, null),
+                        new TransactionLock(version, QUEUE, string, queue, null),
+                        new TransactionLock(version, QUEUE, string, string, null)))
+                .map(intent -> PinnedCells.isPinned(queue.withValue(intent.value())))
+                .containsExactly(true, true, false);
     }
 
     /** One of two replicas suffices to list the queues, but not to renew them. */
@@ -202,6 +256,33 @@ class QueueEvictionTest {
         cluster.world.run(Duration.ofSeconds(10));
 
         assertThat(cluster.size(QUEUE)).isEqualTo(mutant == Mutant.NONE ? 1 : 0);
+    }
+
+    @Test
+    void regionThatIsCutOffEvictsOlderValuesByAgeButSparesNewQueueOfTheOtherRegion() {
+        Cluster cluster = new Cluster(Mutant.NONE, 3, 2, Eviction.LRU, MAX_ENTRIES);
+        List<NodeId> local = cluster.replicasIn(true);
+        List<NodeId> remote = cluster.replicasIn(false);
+        cluster.evictByAge();
+        cluster.world.run(Duration.ofSeconds(8));
+        // These values replace all others, and are newer than the fences of those evictions.
+        Version beforeLastValues = cluster.version(Duration.ZERO);
+        cluster.flood(MAX_ENTRIES - 1, cluster.replicas);
+        cluster.world.run(Duration.ofSeconds(13));
+        cluster.world.cut(Set.copyOf(local), Set.copyOf(remote));
+        cluster.world.cut(Set.copyOf(remote), Set.copyOf(local));
+        cluster.write(QUEUE, new Cell.Live(cluster.version(Duration.ZERO), Cell.NEVER, queue()), remote);
+
+        Key firstAfterCut = cluster.flood(MAX_ENTRIES / 2, local);
+        cluster.awaitEvictionUpTo(beforeLastValues);
+        assertThat(cluster.atomicOperations()).isZero();
+
+        cluster.flood(2 * MAX_ENTRIES, local);
+        cluster.world.run(Duration.ofSeconds(10));
+        assertThat(cluster.isStored(firstAfterCut)).isFalse();
+        cluster.world.heal();
+        cluster.world.run(Duration.ofSeconds(5));
+        assertThat(cluster.size(QUEUE)).isOne();
     }
 
     @Test
@@ -285,6 +366,7 @@ class QueueEvictionTest {
         private final List<NodeId> replicas;
         private final World world;
         private final ClientEnvironment client;
+        private NodeId coordinator;
         private long lastId;
 
         Cluster(Mutant mutant) {
@@ -301,6 +383,7 @@ class QueueEvictionTest {
                     .toList();
             ring = RingPlanner.first(16, nodesPerRegion, members);
             replicas = ring.owners(ring.partitionOf(QUEUE.slot()));
+            coordinator = replicas.getFirst();
             world = new World(
                     1,
                     WorldSettings.DEFAULT,
@@ -333,6 +416,10 @@ class QueueEvictionTest {
             world.run(Duration.ofSeconds(1));
             Version before = version(Duration.ZERO);
             flood(2 * MAX_ENTRIES, replicas);
+            awaitEvictionUpTo(before);
+        }
+
+        void awaitEvictionUpTo(Version before) {
             for (int second = 0; second < 20 && !isEvictedUpTo(before); second++) {
                 world.run(Duration.ofSeconds(1));
             }
@@ -405,7 +492,7 @@ class QueueEvictionTest {
 
         private @Nullable Cell stored(Key key) {
             PeerRequest read = new PeerRequest.Read(nextId(), ring.epoch(), deadline(), key, false);
-            return ((PeerReply.ReadReply) send(replicas.getFirst(), read)).cell();
+            return ((PeerReply.ReadReply) send(coordinator, read)).cell();
         }
 
         /** Returns whether the coordinator's replica has a value. */
@@ -445,7 +532,7 @@ class QueueEvictionTest {
         }
 
         ClientReply.Result call(ClientRequest request) {
-            return ((ClientReply.One) send(replicas.getFirst(), request)).result();
+            return ((ClientReply.One) send(coordinator, request)).result();
         }
 
         long nextId() {

@@ -20,6 +20,7 @@ import static io.murmur.scenarios.TransactionStage.VALIDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -28,7 +29,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.paxos.TransactionLock;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import io.murmur.simulation.ClusterScenario;

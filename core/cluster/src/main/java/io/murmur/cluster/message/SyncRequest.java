@@ -158,7 +158,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     Entries are then treated like keys that do not match
      * @param cutoff 0, or the timestamp of a planned eviction by age, which needs cluster version 5. The replica then
      *     {@linkplain io.murmur.cluster.PaxosPromises#fence fences} the cache, and lists only
-     *     {@linkplain io.murmur.model.Cell#isPinned pinned} entries: all up to this timestamp, and some newer ones
+     *     {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} entries, whatever their version
      */
     record Heads(
             long id,

@@ -52,8 +52,8 @@ final class BoundedCache {
     /** Minimum interval between evictions by age, each of which writes to all partitions. */
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** Younger values are not evicted by age, because they may still be in flight to other replicas. */
-    private static final long MIN_AGE_MILLIS = 2_000;
+    /** Interval at which a cache without pinned cells is {@linkplain Evictor#fenceInAdvance fenced in advance}. */
+    private static final long FENCE_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** Upper bound on the estimated fraction of eviction candidates that are renewed. */
     private static final double MAX_RENEWED_SHARE = 0.8;
@@ -63,6 +63,7 @@ final class BoundedCache {
 
     private final QuorumEnvironment environment;
     private final Evictor evictor;
+    private final SafeCutoffs safeCutoffs = new SafeCutoffs();
     private CacheSettings settings;
 
     private double entries;
@@ -104,6 +105,9 @@ final class BoundedCache {
     /** Number of evictions by age that are renewing pinned cells. */
     private int pinnedRenewals;
 
+    private boolean isFencing;
+    private long lastFenceNanos;
+
     /** Whether the last eviction by age had to skip a partition, because its pinned cells could not be renewed. */
     private boolean isBlocked;
 
@@ -122,6 +126,7 @@ final class BoundedCache {
         this.lastAgeEvictionNanos = withinLimitNanos - PAUSE_NANOS;
         this.lastSingleEvictionNanos = withinLimitNanos - GRACE_NANOS;
         this.overLimitNanos = lastSingleEvictionNanos;
+        this.lastFenceNanos = withinLimitNanos - FENCE_INTERVAL_NANOS;
     }
 
     CacheSettings settings() {
@@ -274,6 +279,7 @@ final class BoundedCache {
      * @param sampledNanos when sampling started
      */
     void evict(ShardSample.Result found, long sampledNanos, NodeUsage node) {
+        fenceIfDue();
         double used = used(node);
         minUsage = Math.min(minUsage, usageIgnoringOtherCaches(node));
         fullSamples = Math.round(pinnedEntries) > 0 && isFilledByPinned(node) ? fullSamples + 1 : 0;
@@ -320,10 +326,24 @@ final class BoundedCache {
         }
     }
 
+    /** Prepares a cache that evicts by age and has no pinned cells for an outage of other replicas. */
+    private void fenceIfDue() {
+        boolean isWorthwhile = evicted > 0
+                && settings.sizeLimit().eviction().isAccessBased()
+                && Math.round(pinnedEntries) == 0
+                && !safeCutoffs.hasFoundPinnedCell();
+        if (isWorthwhile && !isFencing && nowNanos() - lastFenceNanos >= FENCE_INTERVAL_NANOS) {
+            isFencing = true;
+            evictor.fenceInAdvance(settings, safeCutoffs, () -> {
+                isFencing = false;
+                lastFenceNanos = nowNanos();
+            });
+        }
+    }
+
     /** Returns the oldest values that make up a fraction of the sample, without those that are too young to evict. */
     private List<Value> oldest(EvictionChoice.Sample sample, double share) {
-        long youngest = Version.before(environment.clock().wallMillis() - MIN_AGE_MILLIS)
-                .timestamp();
+        long youngest = evictor.maxCutoff();
         return sample.oldest(share).stream()
                 .filter(value -> Long.compareUnsigned(value.timestamp(), youngest) <= 0)
                 .toList();
@@ -412,13 +432,14 @@ final class BoundedCache {
         CacheSettings settingsAtStart = settings;
         Consumer<Evictor.Renewals> evictTheRest = renewals -> {
             renewedShare = (renewedShare + Math.min(MAX_RENEWED_SHARE, renewals.renewed() / chosen)) / 2;
-            BitSet individually = isCheaperIndividually ? slots : evictor.unavailableSlots(settings, slots);
+            BitSet individually =
+                    isCheaperIndividually ? slots : evictor.unavailableSlots(settings, safeCutoffs, upTo, slots);
             if (!individually.isEmpty()) {
                 evictOldestIndividually(victims, without(individually, renewals.failedSlots()), found, sample);
             }
             BitSet byAge = without(without(slots, individually), renewals.failedSlots());
             pinnedRenewals++;
-            evictor.evictByAge(settingsAtStart, upTo, byAge, done -> {
+            evictor.evictByAge(settingsAtStart, safeCutoffs, upTo, byAge, done -> {
                 pinnedRenewals--;
                 isBlocked = !isCheaperIndividually && !(individually.isEmpty() && done.equals(byAge));
                 if (done.equals(slots)) {

@@ -4,6 +4,7 @@ import io.murmur.cache.eviction.ShardSample.Value;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -12,6 +13,7 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
@@ -19,6 +21,7 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -39,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * values of the partition that are not newer. It behaves like an unacknowledged deletion: a read finds the newest value
  * or none, never an older one, and replicas that miss the range tombstone get it from the others. Used values are first
  * renewed by an atomic operation that changes only their version, so they are newer than the range tombstone (CLOCK:
- * Corbató 1968). So are {@linkplain Cell#isPinned pinned} cells, without exception ({@link PinnedRenewals}).
+ * Corbató 1968). So are {@linkplain PinnedCells pinned} cells, without exception ({@link PinnedRenewals}).
  *
  * <p><b>Individually.</b> An atomic operation replaces the value with an {@linkplain Cell#evictionTombstoneExpiry
  * eviction tombstone}, unless the key has been overwritten.
@@ -56,6 +59,9 @@ final class Evictor {
      * next read to the other replicas, whose counts the renewal has reset.
      */
     private static final int MAX_USES_AFTER_RENEWAL = AccessCounters.MAX_USES - 2;
+
+    /** Younger values are not evicted by age, because they may still be in flight to other replicas. */
+    private static final long MIN_AGE_MILLIS = 2_000;
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
@@ -99,7 +105,7 @@ final class Evictor {
 
     /** Returns whether no policy may evict a value. */
     boolean isPinned(Cell.Live value) {
-        return Cell.isPinned(value)
+        return PinnedCells.isPinned(value)
                 && supportsPinning()
                 && !unusedQueues.contains(value, environment.clock().wallMillis());
     }
@@ -108,20 +114,31 @@ final class Evictor {
         return environment.ring().current().version() >= ClusterVersion.V5;
     }
 
-    /** Returns the slots of those partitions in which too few replicas are alive to find all pinned cells. */
-    BitSet unavailableSlots(CacheSettings cache, BitSet slots) {
-        Ring ring = environment.ring().current();
+    /** Returns the slots of those partitions in which an eviction by age needs a listing that too few replicas can serve. */
+    BitSet unavailableSlots(CacheSettings cache, SafeCutoffs safeCutoffs, long upToTimestamp, BitSet slots) {
         BitSet unavailable = new BitSet();
         for (int partition : partitionsOf(slots)) {
-            ReplicaPlan plan = quorum.plans().plan(ring.firstSlot(partition), cache);
-            if (supportsPinning()
-                    && !QuorumRule.intersectingAllMajorities(plan)
-                            .isMetBy(quorum.plans().alive(plan), plan)) {
-                addPartition(ring.firstSlot(partition), unavailable);
+            if (needsListing(partition, safeCutoffs, upToTimestamp) && !canList(cache, partition)) {
+                addPartition(environment.ring().current().firstSlot(partition), unavailable);
             }
         }
 
         return unavailable;
+    }
+
+    private boolean needsListing(int partition, SafeCutoffs safeCutoffs, long upToTimestamp) {
+        return supportsPinning() && !safeCutoffs.isSafe(partition, upToTimestamp);
+    }
+
+    /** Returns whether enough replicas are alive to find all pinned cells of a partition. */
+    private boolean canList(CacheSettings cache, int partition) {
+        ReplicaPlan plan = quorum.plans().plan(environment.ring().current().firstSlot(partition), cache);
+        return QuorumRule.intersectingAllMajorities(plan).isMetBy(quorum.plans().alive(plan), plan);
+    }
+
+    /** Returns the highest timestamp that an eviction by age may hide now. */
+    long maxCutoff() {
+        return Version.before(environment.clock().wallMillis() - MIN_AGE_MILLIS).timestamp();
     }
 
     private List<Integer> partitionsOf(BitSet slots) {
@@ -135,7 +152,8 @@ final class Evictor {
      *
      * @param callback receives the slots of the partitions that were not skipped
      */
-    void evictByAge(CacheSettings cache, long upToTimestamp, BitSet slots, Consumer<BitSet> callback) {
+    void evictByAge(
+            CacheSettings cache, SafeCutoffs safeCutoffs, long upToTimestamp, BitSet slots, Consumer<BitSet> callback) {
         BitSet evicted = new BitSet();
         IntConsumer evictPartition = partition -> {
             Ring ring = environment.ring().current();
@@ -148,21 +166,47 @@ final class Evictor {
                 addPartition(firstSlot, evicted);
             }
         };
-        Runnable onEnd = () -> callback.accept(evicted);
-        if (supportsPinning()) {
-            new PinnedRenewals(
-                            environment,
-                            quorum,
-                            cache.name(),
-                            upToTimestamp,
-                            (key, done) -> renewPinned(cache, key, upToTimestamp, done),
-                            evictPartition,
-                            onEnd)
-                    .start(partitionsOf(slots));
-        } else {
-            partitionsOf(slots).forEach(evictPartition::accept);
-            onEnd.run();
+        List<Integer> unsafe = new ArrayList<>();
+        for (int partition : partitionsOf(slots)) {
+            if (needsListing(partition, safeCutoffs, upToTimestamp)) {
+                unsafe.add(partition);
+            } else {
+                evictPartition.accept(partition);
+            }
         }
+
+        // One listing serves all evictions until the cutoff has moved halfway to the present.
+        long fence = upToTimestamp + Math.max(0, maxCutoff() - upToTimestamp) / 2;
+        new PinnedRenewals(
+                        environment,
+                        quorum,
+                        cache.name(),
+                        safeCutoffs,
+                        fence,
+                        (key, done) -> renewPinned(cache, key, fence, done),
+                        evictPartition,
+                        () -> callback.accept(evicted))
+                .start(unsafe);
+    }
+
+    /**
+     * Raises the safe cutoffs almost to the present, in all owned partitions without pinned cells. If replicas then become
+     * unreachable, eviction by age can continue until all present values are gone.
+     */
+    void fenceInAdvance(CacheSettings cache, SafeCutoffs safeCutoffs, Runnable onEnd) {
+        long fence = maxCutoff();
+        new PinnedRenewals(
+                        environment,
+                        quorum,
+                        cache.name(),
+                        safeCutoffs,
+                        fence,
+                        (key, done) -> done.accept(EvictionResult.FAILED),
+                        partition -> {},
+                        onEnd)
+                .start(partitionsOf(slots(cache, true)).stream()
+                        .filter(partition -> needsListing(partition, safeCutoffs, fence) && canList(cache, partition))
+                        .toList());
     }
 
     /**
@@ -208,7 +252,7 @@ final class Evictor {
                                 && current.version().timestamp() == timestamp
                                 && mayEvict(key, current)
                                 // Another region may have sent a message to a queue that is unused here.
-                                && (seesAllRegions ? !isPinned(current) : !Cell.isPinned(current))
+                                && (seesAllRegions ? !isPinned(current) : !PinnedCells.isPinned(current))
                         ? new UpdateFunction.Update.Put<>(
                                 TypedValue.EVICTED,
                                 Cell.evictionTombstoneExpiry(current.version()),

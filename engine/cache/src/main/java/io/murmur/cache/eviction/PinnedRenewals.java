@@ -19,8 +19,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the {@linkplain io.murmur.model.Cell#isPinned pinned} cells that one eviction by age would hide, a page of keys
- * at a time (decision 0073). Confined to the shard's thread.
+ * Fences some partitions of a cache up to a cutoff, renews their {@linkplain io.murmur.cluster.atomic.PinnedCells pinned}
+ * cells a page of keys at a time, and raises their {@link SafeCutoffs} (decision 0073). Confined to the shard's thread.
  */
 final class PinnedRenewals {
 
@@ -30,6 +30,7 @@ final class PinnedRenewals {
     private final QuorumEnvironment environment;
     private final QuorumShard quorum;
     private final String cache;
+    private final SafeCutoffs safeCutoffs;
     private final long cutoff;
     private final BiConsumer<Key, Consumer<EvictionResult>> renewal;
     private final Deque<Integer> unfinishedPartitions = new ArrayDeque<>();
@@ -38,16 +39,17 @@ final class PinnedRenewals {
     private final Runnable onEnd;
 
     /**
-     * Creates the renewals for an eviction up to the timestamp {@code cutoff}. The caller must {@link #start} them.
+     * Creates the renewals for evictions up to the timestamp {@code cutoff}. The caller must {@link #start} them.
      *
      * @param renewal stores a cell above the cutoff on a majority, or fails
-     * @param onRenewed receives each partition in which the eviction can no longer hide an acknowledged pinned cell
+     * @param onRenewed receives each partition in which such an eviction can no longer hide an acknowledged pinned cell
      * @param onEnd called once, even if some partitions have failed
      */
     PinnedRenewals(
             QuorumEnvironment environment,
             QuorumShard quorum,
             String cache,
+            SafeCutoffs safeCutoffs,
             long cutoff,
             BiConsumer<Key, Consumer<EvictionResult>> renewal,
             IntConsumer onRenewed,
@@ -55,6 +57,7 @@ final class PinnedRenewals {
         this.environment = environment;
         this.quorum = quorum;
         this.cache = cache;
+        this.safeCutoffs = safeCutoffs;
         this.cutoff = cutoff;
         this.renewal = renewal;
         this.onRenewed = onRenewed;
@@ -72,6 +75,7 @@ final class PinnedRenewals {
         while (!unfinishedPartitions.isEmpty() && ring().lastSlot(unfinishedPartitions.getFirst()) < rest.first()) {
             int partition = unfinishedPartitions.removeFirst();
             if (!failedPartitions.get(partition)) {
+                safeCutoffs.raise(partition, cutoff);
                 onRenewed.accept(partition);
             }
         }
@@ -106,6 +110,7 @@ final class PinnedRenewals {
 
     private void renew(Key key, Consumer<EvictionResult> callback) {
         int partition = ring().partitionOf(key.slot());
+        safeCutoffs.onPinnedCellFound(partition);
         if (failedPartitions.get(partition)) {
             callback.accept(EvictionResult.FAILED);
             return;

@@ -2,6 +2,7 @@ package io.murmur.cache.feed;
 
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.AsOf;
 import io.murmur.cluster.message.TrackingMessage.Change;
@@ -22,7 +23,6 @@ import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package io.murmur.cache.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
@@ -11,7 +12,6 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

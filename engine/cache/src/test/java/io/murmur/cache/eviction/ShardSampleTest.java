@@ -2,6 +2,7 @@ package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
@@ -41,7 +42,7 @@ class ShardSampleTest {
                 bench.ring,
                 partition -> true,
                 cache -> true,
-                Cell::isPinned,
+                PinnedCells::isPinned,
                 new ShardSample.Extent(slot, SAMPLE_SIZE, Long.MAX_VALUE),
                 result -> found.add(Objects.requireNonNull(result)));
         while (!loop.isEmpty()) {

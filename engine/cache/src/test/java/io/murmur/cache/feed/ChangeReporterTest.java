@@ -6,6 +6,7 @@ import static io.murmur.quorum.ShardTestBench.SELF;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Change;
@@ -22,7 +23,6 @@ import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
-import io.murmur.quorum.paxos.TransactionLock;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.murmur.quorum.paxos;
+package io.murmur.cluster.atomic;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;

@@ -1,0 +1,25 @@
+package io.murmur.cluster.atomic;
+
+import io.murmur.model.Cell;
+import io.murmur.model.TypedValue;
+import org.jspecify.annotations.Nullable;
+
+/** Recognizes the cells that eviction must not remove, from cluster version 5 (decision 0073). Thread-safe. */
+public final class PinnedCells {
+
+    private PinnedCells() {}
+
+    /** Returns whether a cell is a stream without a TTL, which may be a queue, or an intent that contains one. */
+    public static boolean isPinned(@Nullable Cell cell) {
+        TransactionLock intent = TransactionLock.of(cell);
+        return intent == null
+                ? isStreamWithoutTtl(cell)
+                : isStreamWithoutTtl(intent.previous()) || isStreamWithoutTtl(intent.next());
+    }
+
+    private static boolean isStreamWithoutTtl(@Nullable Cell cell) {
+        return cell instanceof Cell.Live live
+                && live.kind() == TypedValue.Kind.STREAM
+                && live.expiresAtMillis() == Cell.NEVER;
+    }
+}
