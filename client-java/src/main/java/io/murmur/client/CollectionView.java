@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * A handle to a collection that is stored under one key of a {@link Cache}, where Redis clients see the same data. An
- * absent key is an empty collection. Removing the last element deletes the key, and with it the TTL.
+ * absent key is an empty collection. Removing the last element deletes the key, and with it the TTL, except in a queue.
+ * Nodes compare elements by their encoded bytes, not with {@code equals}.
  *
  * <p>Each method sends one request and blocks, unless it says otherwise. A change is atomic, and is applied only once
  * even if the client retries it. A request takes at most 10,000 elements and 15 MiB.

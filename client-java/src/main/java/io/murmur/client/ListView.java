@@ -85,7 +85,8 @@ public interface ListView<E> extends CollectionView, Iterable<E> {
     Optional<E> pollLast();
 
     /**
-     * Removes and returns the first elements, or fewer than {@code count} if the list has fewer.
+     * Removes and returns the first elements, or fewer than {@code count} if the list has fewer. If one cannot be
+     * decoded, this method drops it, prepends the others again in a second request, and throws.
      *
      * @param count from 1 to 10,000
      * @throws IllegalArgumentException if {@code count} is out of range
@@ -108,7 +109,7 @@ public interface ListView<E> extends CollectionView, Iterable<E> {
     /**
      * Returns this list as a {@code List}, without contacting the cluster; see {@link CollectionView}. An iterator
      * throws a {@link java.util.ConcurrentModificationException} instead of replacing or removing an element that
-     * differs from the one that it has returned.
+     * differs from the one that it has returned. {@link List#sort} is one transaction for a list of up to 14 MiB.
      */
     List<E> asList();
 

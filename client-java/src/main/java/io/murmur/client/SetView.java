@@ -33,7 +33,10 @@ public interface SetView<E> extends CollectionView, Iterable<E> {
      */
     Set<E> random(int count);
 
-    /** Removes and returns members that are chosen as by {@link #random}. */
+    /**
+     * Removes and returns members that are chosen as by {@link #random}. If one cannot be decoded, this method drops it,
+     * adds the others again in a second request, and throws.
+     */
     Set<E> pollRandom(int count);
 
     /**
@@ -58,7 +61,7 @@ public interface SetView<E> extends CollectionView, Iterable<E> {
     /**
      * Atomically replaces this set with the {@linkplain #union union} of the sources, which may include this set. It
      * gets the TTL of a new collection. Within one cache and outside a transaction, no member passes through the
-     * client; otherwise the result must not exceed 15 MiB.
+     * client; otherwise the result must not exceed 15 MiB, and its members have no TTLs of their own.
      *
      * @throws IllegalArgumentException if there are no sources, or as for {@link #union}
      */

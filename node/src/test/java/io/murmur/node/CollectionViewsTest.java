@@ -48,6 +48,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -261,6 +262,99 @@ class CollectionViewsTest {
 
         assertThatThrownBy(elements::remove).isInstanceOf(ConcurrentModificationException.class);
         assertThat(list).containsExactly("b");
+    }
+
+    @Test
+    void sortKeepsAllElementsAndTheTtlWhenTheListChangesMeanwhile() throws Exception {
+        List<String> names = names(1_000);
+        list.addAll(names.reversed());
+        list.expire(HOUR);
+        AtomicBoolean hasChanged = new AtomicBoolean();
+
+        list.asList().sort((first, second) -> {
+            if (!hasChanged.getAndSet(true)) {
+                list.addFirst("last");
+            }
+            return first.compareTo(second);
+        });
+
+        assertThat(list.pollLast()).contains("last");
+        assertThat(list.range(IndexRange.from(0))).isEqualTo(names);
+        assertAbout(HOUR, list.ttl(), "PTTL list");
+    }
+
+    @Test
+    void listTakesItsEndsWithOneRequestEach() throws Exception {
+        list.addAll(List.of("a", "b", "c"));
+        List<String> operations = new CopyOnWriteArrayList<>();
+        try (MurmurClient observed = MurmurClient.builder()
+                .seed("127.0.0.1:" + CLUSTER.get().port("a"))
+                .observer((operation, name) -> {
+                    operations.add(operation);
+                    return failure -> {};
+                })
+                .build()) {
+            List<String> adapter = observed.cache(cache.name(), TEXT, TEXT)
+                    .listView("list", TEXT)
+                    .withOptions(PATIENT)
+                    .asList();
+            assertThat(List.of(adapter.getFirst(), adapter.getLast(), adapter.removeLast(), adapter.removeFirst()))
+                    .containsExactly("a", "c", "c", "a");
+        }
+        assertThat(operations).containsExactly("list_range", "list_reverse_range", "list_pop_last", "list_pop_first");
+    }
+
+    @Test
+    void undecodableElementLosesNoOtherElementOfItsBatch() {
+        List<String> elements = List.of("1", "2", "text", "3");
+        list.addAll(elements);
+        set.addAll(elements);
+        ListView<Long> numberList = cache.listView("list", Codec.decimal()).withOptions(PATIENT);
+        SetView<Long> numberSet = cache.setView("set", Codec.decimal()).withOptions(PATIENT);
+        List<Long> drained = new ArrayList<>();
+
+        assertRejected(() -> numberList.asDeque().drainTo(drained), "the change itself was applied");
+        assertRejected(() -> numberSet.pollRandom(4), "the change itself was applied");
+
+        numberList.asDeque().drainTo(drained);
+        assertThat(drained).containsExactly(1L, 2L, 3L);
+        assertThat(numberSet.pollRandom(4)).containsExactlyInAnyOrder(1L, 2L, 3L);
+    }
+
+    @Test
+    void keySetRemovesThousandsOfFields() {
+        List<String> names = names(3_000);
+        map.putAll(Maps.toMap(names, name -> "1"));
+        Set<String> fields = map.asMap().keySet();
+
+        assertThat(fields.removeAll(names.subList(0, 1_000))).isTrue();
+        assertThat(fields.retainAll(Set.of(names.getFirst(), names.getLast()))).isTrue();
+        assertThat(fields.remove("absent")).isFalse();
+        assertThat(fields).containsExactly(names.getLast());
+    }
+
+    @Test
+    void rejectsTaggedStringAsCollection() {
+        cache.put("set", "text", PATIENT.tags("tag"));
+
+        for (ThrowingCallable request : List.<ThrowingCallable>of(
+                set::size,
+                set::ttl,
+                set::clear,
+                () -> set.add("a"),
+                () -> set.union(List.of()),
+                () -> set.storeUnion(List.of(cache.setView("other", TEXT))))) {
+            assertRejected(request, "holds a string, not a set");
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    @Timeout(600)
+    void pollsMoreThanReplicasCanRepeatForARetry() {
+        list.asList().addAll(Collections.nCopies(12, "x".repeat(1 << 20)));
+
+        assertThat(list.pollFirst(12).size()).isEqualTo(12);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -383,11 +384,19 @@ public final class Router implements Link.Listener {
         boolean hasFailed = (reply instanceof ClientReply.One one && one.result() instanceof Failed)
                 || (reply instanceof ClientReply.Many many
                         && many.results().stream().anyMatch(Failed.class::isInstance));
-        // The completion record gives every later attempt of a commit the same outcome.
-        boolean isCommitted = reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Committed;
-        if (!hasFailed && !call.isDone() && (!call.isAtomic() || isCommitted)) {
+        if (!hasFailed && !call.isDone() && (!call.isAtomic() || isRecordedChange(reply))) {
             complete(call, reply);
         }
+    }
+
+    /**
+     * Returns whether a reply reports a change that the replicas have recorded, so that no other attempt is applied.
+     * They cannot repeat a large result, so this may be the only reply with the elements that the change has removed.
+     */
+    private static boolean isRecordedChange(ClientReply reply) {
+        return reply instanceof ClientReply.One one
+                && (one.result() instanceof ClientReply.Committed
+                        || (one.result() instanceof ClientReply.Elements result && result.effect() != KeyEffect.NONE));
     }
 
     /** Handles a multi-key reply. If a key failed, the whole request is retried, which is idempotent. */

@@ -151,18 +151,21 @@ public record DefaultListView<E>(ViewRequests requests, CheckedCodec<E> codec) i
 
     @Override
     public Optional<E> pollFirst() {
-        return pollFirst(1).stream().findFirst();
+        return requests.take(Opcode.LIST_POP_FIRST, this::decode, 1);
     }
 
     @Override
     public Optional<E> pollLast() {
-        return requests.take(Opcode.LIST_POP_LAST, this::decode, 1).stream().findFirst();
+        return requests.take(Opcode.LIST_POP_LAST, this::decode, 1);
     }
 
     @Override
     public List<E> pollFirst(int count) {
-        return requests.take(
-                Opcode.LIST_POP_FIRST, this::decode, ViewRequests.checkCount(count, ViewOperation.MAX_ELEMENTS));
+        return requests.takeBatch(
+                Opcode.LIST_POP_FIRST,
+                Opcode.LIST_ADD_FIRST,
+                this::decode,
+                ViewRequests.checkCount(count, ViewOperation.MAX_ELEMENTS));
     }
 
     @Override
@@ -176,7 +179,9 @@ public record DefaultListView<E>(ViewRequests requests, CheckedCodec<E> codec) i
     }
 
     private Optional<E> poll(Opcode pop, Duration maxWait) throws InterruptedException {
-        return requests.poll(() -> requests.take(pop, this::decode, 1), maxWait, Opcode.LIST_AWAIT).stream()
+        return requests
+                .poll(() -> requests.take(pop, this::decode, 1).stream().toList(), maxWait, Opcode.LIST_AWAIT)
+                .stream()
                 .findFirst();
     }
 

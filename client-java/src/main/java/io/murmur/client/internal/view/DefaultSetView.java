@@ -63,7 +63,7 @@ public record DefaultSetView<E>(ViewRequests requests, CheckedCodec<E> codec) im
 
     @Override
     public Set<E> pollRandom(int count) {
-        return setOf(requests.take(Opcode.SET_POP, this::decode, randomChoice(count)));
+        return setOf(requests.takeBatch(Opcode.SET_POP, Opcode.SET_ADD, this::decode, randomChoice(count)));
     }
 
     private static long[] randomChoice(int count) {

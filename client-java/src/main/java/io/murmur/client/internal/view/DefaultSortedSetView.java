@@ -126,12 +126,12 @@ public record DefaultSortedSetView<E>(ViewRequests requests, CheckedCodec<E> cod
 
     @Override
     public Optional<ScoredMember<E>> pollFirst() {
-        return requests.take(Opcode.SORTED_SET_POP_MIN, this::decode).stream().findFirst();
+        return requests.take(Opcode.SORTED_SET_POP_MIN, this::decode);
     }
 
     @Override
     public Optional<ScoredMember<E>> pollLast() {
-        return requests.take(Opcode.SORTED_SET_POP_MAX, this::decode).stream().findFirst();
+        return requests.take(Opcode.SORTED_SET_POP_MAX, this::decode);
     }
 
     @Override

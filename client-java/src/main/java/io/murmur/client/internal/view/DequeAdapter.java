@@ -1,6 +1,5 @@
 package io.murmur.client.internal.view;
 
-import io.murmur.protocol.ViewOperation;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.AbstractQueue;
@@ -224,7 +223,8 @@ final class DequeAdapter<E> extends AbstractQueue<E> implements BlockingDeque<E>
                 && other.view.requests().key().equals(view.requests().key())) {
             throw new IllegalArgumentException("cannot drain a deque to itself");
         }
-        BatchSize batchSize = new BatchSize(ViewOperation.MAX_ELEMENTS);
+        // Replicas can repeat only small results after a lost reply, and a failing target loses the rest of a batch.
+        BatchSize batchSize = new BatchSize(BatchSize.FOR_ITERATION);
         // Stop at the present size, or fast producers could keep this method from returning.
         int limit = Math.min(maxElements, size());
         int drained = 0;

@@ -2,20 +2,27 @@ package io.murmur.client.internal.view;
 
 import io.murmur.client.IndexRange;
 import io.murmur.protocol.ViewElement;
+import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.util.AbstractList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.ListIterator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link io.murmur.client.ListView#asList}. */
 final class ListAdapter<E> extends AbstractList<E> {
+    /** Leaves room in a transaction for the key of each request. */
+    private static final int MAX_SORTED_BYTES = ViewOperation.MAX_BYTES - (1 << 20);
+
     private final DefaultListView<E> view;
 
     ListAdapter(DefaultListView<E> view) {
@@ -64,6 +71,57 @@ final class ListAdapter<E> extends AbstractList<E> {
         for (ListCursor<E> cursor = new ListCursor<>(view, 0); cursor.hasNext(); ) {
             cursor.replace(operator.apply(cursor.next()));
         }
+    }
+
+    /** Uses a transaction. The inherited method sends a request per element, and loses elements if one fails. */
+    @Override
+    public void sort(@Nullable Comparator<? super E> order) {
+        if (!ViewRequests.atomically(view, transaction -> trySort(transaction, order))) {
+            super.sort(order);
+        }
+    }
+
+    /** Returns false, and changes nothing, if the list does not fit into a transaction. */
+    private boolean trySort(ViewRequests transaction, @Nullable Comparator<? super E> order) {
+        List<ViewElement> stored = new IndexedElements<>(
+                        transaction, Opcode.LIST_RANGE, Opcode.LIST_REVERSE_RANGE, Function.identity())
+                .read(IndexRange.from(0));
+        if (ViewElement.totalBytes(stored) > MAX_SORTED_BYTES) {
+            return false;
+        }
+        @SuppressWarnings("unchecked")
+        Comparator<? super E> comparator = order != null ? order : (Comparator<E>) Comparator.naturalOrder();
+        List<ViewElement> sorted = stored.stream()
+                .map(element -> Map.entry(view.decode(element), element))
+                .sorted(Map.Entry.comparingByKey(comparator))
+                .map(Map.Entry::getValue)
+                .toList();
+        // Appending first keeps the key, and with it the TTL.
+        ViewRequests.split(sorted).forEach(part -> transaction.execute(Opcode.LIST_ADD_LAST, part));
+        view.with(transaction).removeRange(IndexRange.first(stored.size()));
+        return true;
+    }
+
+    // Since Java 21, these four methods override defaults that read the size first, and so are not atomic.
+
+    @SuppressWarnings("MissingOverride")
+    public E getFirst() {
+        return view.peekFirst().orElseThrow();
+    }
+
+    @SuppressWarnings("MissingOverride")
+    public E getLast() {
+        return view.peekLast().orElseThrow();
+    }
+
+    @SuppressWarnings("MissingOverride")
+    public E removeFirst() {
+        return view.pollFirst().orElseThrow();
+    }
+
+    @SuppressWarnings("MissingOverride")
+    public E removeLast() {
+        return view.pollLast().orElseThrow();
     }
 
     @Override

@@ -99,23 +99,7 @@ final class MapAdapter<F, V> extends AbstractMap<F, V> implements ConcurrentMap<
 
     @Override
     public Set<F> keySet() {
-        return new RemoteSet<>(view) {
-            @Override
-            Iterator<F> scan() {
-                return view.requests()
-                        .scan(Opcode.MAP_SCAN, field -> view.fieldCodec().decode(field.name()));
-            }
-
-            @Override
-            public boolean contains(@Nullable Object field) {
-                return containsKey(field);
-            }
-
-            @Override
-            public boolean remove(@Nullable Object field) {
-                return view.fieldCodec().cast(field).map(view::remove).orElse(false);
-            }
-        };
+        return new NameSet<>(view, view.fieldCodec(), Opcode.MAP_SCAN, Opcode.MAP_CONTAINS, Opcode.MAP_REMOVE);
     }
 
     @Override

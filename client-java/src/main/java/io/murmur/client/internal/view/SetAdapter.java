@@ -1,73 +1,22 @@
 package io.murmur.client.internal.view;
 
-import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation.Opcode;
 import java.util.Collection;
-import java.util.Iterator;
-import java.util.List;
-import java.util.Objects;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.Collections;
 
 /** Implements {@link io.murmur.client.SetView#asSet}. */
-final class SetAdapter<E> extends RemoteSet<E> {
-    private final DefaultSetView<E> view;
-
+final class SetAdapter<E> extends NameSet<E> {
     SetAdapter(DefaultSetView<E> view) {
-        super(view);
-        this.view = view;
-    }
-
-    @Override
-    Iterator<E> scan() {
-        return view.iterator();
-    }
-
-    @Override
-    public boolean contains(@Nullable Object member) {
-        return view.codec().cast(member).map(view::contains).orElse(false);
+        super(view, view.codec(), Opcode.SET_SCAN, Opcode.SET_CONTAINS, Opcode.SET_REMOVE);
     }
 
     @Override
     public boolean add(E member) {
-        return view.add(member);
+        return addAll(Collections.singleton(member));
     }
 
     @Override
     public boolean addAll(Collection<? extends E> members) {
         return change(Opcode.SET_ADD, members);
-    }
-
-    @Override
-    public boolean remove(@Nullable Object member) {
-        return view.codec().cast(member).map(view::remove).orElse(false);
-    }
-
-    @Override
-    public boolean removeAll(Collection<?> members) {
-        return change(
-                Opcode.SET_REMOVE,
-                members.stream()
-                        .flatMap(member -> view.codec().cast(member).stream())
-                        .toList());
-    }
-
-    @Override
-    public boolean retainAll(Collection<?> members) {
-        Objects.requireNonNull(members, "members");
-        return removeIf(member -> !members.contains(member));
-    }
-
-    @Override
-    public boolean removeIf(Predicate<? super E> filter) {
-        return change(Opcode.SET_REMOVE, stream().filter(filter).toList());
-    }
-
-    private boolean change(Opcode type, Collection<? extends E> members) {
-        long changed = 0;
-        for (List<ViewElement> part : ViewRequests.split(view.codec().names(members))) {
-            changed += view.requests().number(type, part);
-        }
-        return changed > 0;
     }
 }

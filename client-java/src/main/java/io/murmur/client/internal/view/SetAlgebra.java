@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * One union, intersection or difference. A node computes it if it can. Otherwise this class builds it from operations on
@@ -62,7 +61,7 @@ final class SetAlgebra {
                 return result.elements();
             }
         }
-        return inTransaction(this::members);
+        return ViewRequests.atomically(view, this::members);
     }
 
     /** Replaces the view's set with the result. */
@@ -71,19 +70,12 @@ final class SetAlgebra {
             own.execute(Opcode.SET_STORE, keys(), ViewOperation.codeOf(combination));
             return;
         }
-        inTransaction(target -> {
+        ViewRequests.atomically(view, target -> {
             List<ViewElement> members = members(target);
             target.execute(Opcode.COLLECTION_CLEAR, List.of(), ViewOperation.codeOf(DataType.SET));
             ViewRequests.split(members).forEach(part -> target.execute(Opcode.SET_ADD, part));
             return members;
         });
-    }
-
-    private <T> T inTransaction(Function<ViewRequests, T> function) {
-        return own.isInTransaction()
-                ? function.apply(own)
-                : own.runTransaction(
-                        context -> function.apply(context.view(view).requests()));
     }
 
     private boolean canRunOnNode() {

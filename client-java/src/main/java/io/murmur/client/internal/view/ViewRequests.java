@@ -1,7 +1,8 @@
 package io.murmur.client.internal.view;
 
+import io.murmur.client.InvalidRequestException;
+import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
-import io.murmur.client.TransactionContext;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.ClientScope;
@@ -27,10 +28,12 @@ import io.murmur.protocol.wire.MessageCodec;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -114,12 +117,22 @@ public final class ViewRequests {
         return other.redirectTo(Objects.requireNonNull(transaction));
     }
 
-    /** Runs a function in a new transaction, with the serial level and the timeout of these requests. */
-    <T> T runTransaction(Function<TransactionContext, T> function) {
+    /**
+     * Runs a function with the requests of a view in its transaction. Without one, starts a transaction with the view's
+     * serial level and timeout.
+     */
+    static <T> T atomically(InternalView view, Function<ViewRequests, T> function) {
+        ViewRequests own = view.requests();
+        if (own.isInTransaction()) {
+            return function.apply(own);
+        }
         RequestOptions options = RequestOptions.defaults()
-                .consistency(new DefaultConsistencyLevel(Objects.requireNonNull(writeOptions.wireLevel())))
-                .timeout(requests.timeout(readOptions));
-        return scope.client().transactionResult(options, function);
+                .consistency(new DefaultConsistencyLevel(Objects.requireNonNull(own.writeOptions.wireLevel())))
+                .timeout(own.timeout());
+        return own.scope
+                .client()
+                .transactionResult(
+                        options, context -> function.apply(context.view(view).requests()));
     }
 
     /** Returns the requests of the view's cache. */
@@ -153,10 +166,36 @@ public final class ViewRequests {
         return execute(type, elements, parameters).elements().stream();
     }
 
-    /** Runs an operation that removes elements, and decodes them. */
-    <T> List<T> take(Opcode type, Function<ViewElement, T> decode, long... parameters) {
-        Stream<ViewElement> taken = elements(type, List.of(), parameters);
-        return afterChange(() -> taken.map(decode).toList());
+    /** Runs an operation that removes at most one element, and decodes it. */
+    <T> Optional<T> take(Opcode type, Function<ViewElement, T> decode, long... parameters) {
+        Optional<ViewElement> taken = elements(type, List.of(), parameters).findFirst();
+        return afterChange(() -> taken.map(decode));
+    }
+
+    /**
+     * Runs an operation that removes elements, and decodes them. An undecodable element is dropped, as by
+     * {@link #take}.
+     *
+     * @param putBack the operation that then adds the other elements again, which the caller does not receive
+     */
+    <T> List<T> takeBatch(Opcode type, Opcode putBack, Function<ViewElement, T> decode, long... parameters) {
+        List<ViewElement> taken =
+                new ArrayList<>(execute(type, List.of(), parameters).elements());
+        List<T> decoded = new ArrayList<>();
+        try {
+            taken.forEach(element -> decoded.add(afterChange(() -> decode.apply(element))));
+            return Collections.unmodifiableList(decoded);
+        } catch (InvalidRequestException undecodable) {
+            taken.remove(decoded.size());
+            try {
+                if (!taken.isEmpty()) {
+                    execute(putBack, taken);
+                }
+            } catch (MurmurException e) {
+                undecodable.addSuppressed(e);
+            }
+            throw undecodable;
+        }
     }
 
     /** Decodes the result of a change. A failure reports the change, unless a transaction has yet to commit it. */
@@ -307,7 +346,10 @@ public final class ViewRequests {
 
     private PendingCall call(ViewOperation operation, DefaultRequestOptions options) {
         Opcode type = operation.type();
+        boolean isBatchPop = (type == Opcode.LIST_POP_FIRST || type == Opcode.SET_POP)
+                && operation.parameters().get(0) > 1;
         boolean mayBeSlow = type.isAwait()
+                || isBatchPop
                 || type.isCombination()
                 || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
         PendingCall call = requests.call(
