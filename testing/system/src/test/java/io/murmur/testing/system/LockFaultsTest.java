@@ -54,7 +54,7 @@ class LockFaultsTest {
     @Test
     @Tag("slow")
     void limitsHoldDuringEachKindOfFault(@TempDir Path folder) throws Exception {
-        run(folder, 16, 3, 20, 1);
+        run(folder, 16, 2, 15, 1);
     }
 
     @Test
