@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ConflictQueues {
 
     /**
-     * What transactions conflict on.
+     * The key or element on which transactions conflict.
      *
      * @param element the name of a collection's element, or null for the whole key
      */

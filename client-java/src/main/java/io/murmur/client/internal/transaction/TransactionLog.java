@@ -37,7 +37,7 @@ final class TransactionLog {
     private long bytes;
     private boolean hasWrites;
 
-    /** What the transaction knows about one key. */
+    /** The writes and the known value of one key. */
     private static final class KeyLog {
         private final List<OneKey> writes = new ArrayList<>(1);
         private boolean isObserved;

@@ -59,7 +59,7 @@ final class TransactionRequests {
         return DefaultRequestOptions.of(other.consistency(consistency).timeout(requests.timeout(options)));
     }
 
-    /** Waits for the transactions of this client that are queued for what an operation reads. */
+    /** Waits for the transactions of this client that are queued for the key or element of an operation. */
     void awaitTurn(OneKey operation) {
         ticket.joinIfQueued(ConflictQueues.Subject.of(operation));
     }
