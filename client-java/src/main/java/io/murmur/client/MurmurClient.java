@@ -97,10 +97,10 @@ public interface MurmurClient extends AutoCloseable {
      * different moments. If the function throws an exception, nothing changes. The exception is rethrown if the run has
      * seen a consistent state; otherwise the function runs again.
      *
-     * <p>The timeout applies to each request. If conflicts use it up, the transaction fails with a
-     * {@link RequestTimeoutException}. Transactions of this client that conflict take turns, and waiting for a turn does
-     * not count while the earlier ones succeed. The {@linkplain MurmurException#effect effect} of a failure is unknown
-     * only if the commit was sent, and no node could report its outcome within the timeout.
+     * <p>Transactions of this client that conflict take turns. The timeout applies to each request, and to all reruns
+     * together, but not to the wait for a turn. If conflicts use it up, the transaction fails with a
+     * {@link RequestTimeoutException}. The {@linkplain MurmurException#effect effect} of a failure is unknown only if
+     * the commit was sent, and no node could report its outcome within the timeout.
      *
      * @param options may set a serial level and a timeout
      * @throws IllegalArgumentException if any other option is set

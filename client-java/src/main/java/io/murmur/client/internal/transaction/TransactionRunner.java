@@ -67,24 +67,23 @@ public final class TransactionRunner {
             throw e;
         } finally {
             isRunning.remove();
-            runs.ticket.leave(runs.hasOutcome);
+            runs.ticket.leave();
         }
     }
 
     /** The runs of one transaction. */
     private final class Runs {
-        private final long deadlineNanos;
+        private final long timeoutNanos;
         private final ConflictQueues.Ticket ticket;
         private final TransactionRequests sender;
         private int conflicts;
 
-        /** Whether the cluster has accepted the results of a run. */
-        private boolean hasOutcome;
+        /** The start of the second run, from which further conflicts count against the timeout. */
+        private long rerunStartNanos;
 
         Runs(DefaultRequestOptions options) {
-            long timeoutNanos = requests.timeout(options).toNanos();
-            this.deadlineNanos = requests.clock().monotonicNanos() + timeoutNanos;
-            this.ticket = queues.newTicket(timeoutNanos / 2);
+            this.timeoutNanos = requests.timeout(options).toNanos();
+            this.ticket = queues.newTicket(timeoutNanos);
             this.sender = new TransactionRequests(requests, options, ticket);
         }
 
@@ -148,12 +147,15 @@ public final class TransactionRunner {
          * which would favour the clients that have just won.
          */
         private boolean isAccepted(@Nullable OneKey conflict) {
+            ticket.onOutcome(conflict == null);
             if (conflict == null) {
-                hasOutcome = true;
                 return true;
             }
-            conflicts++;
-            if (requests.clock().monotonicNanos() - ticket.waitedNanos() - deadlineNanos > 0) {
+            ticket.join(ConflictQueues.Subject.of(conflict));
+            long now = requests.clock().monotonicNanos();
+            if (++conflicts == 1) {
+                rerunStartNanos = now;
+            } else if (now - rerunStartNanos > timeoutNanos) {
                 throw new RequestTimeoutException(
                         "timeout: the transaction had no effect, because other writers kept changing "
                                 + NameFormat.of(conflict.key()) + " (conflicts: " + conflicts
@@ -162,7 +164,6 @@ public final class TransactionRunner {
                         0,
                         Effect.NONE);
             }
-            ticket.join(ConflictQueues.Subject.of(conflict));
             return false;
         }
     }
