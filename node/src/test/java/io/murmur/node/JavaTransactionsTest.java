@@ -431,7 +431,8 @@ class JavaTransactionsTest {
             keys.forEach(key -> tx.put(counters, key, 1L));
         });
 
-        assertThat(counters.getAll(keys).succeeded()).hasSameSizeAs(keys);
+        int stored = client.transactionResult(tx -> tx.getAll(counters, keys).size());
+        assertThat(stored).isEqualTo(keys.size());
     }
 
     @Test

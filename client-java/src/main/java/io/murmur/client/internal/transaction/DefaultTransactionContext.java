@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link TransactionContext}: encodes each operation, and adds it to a {@link TransactionLog}. */
 final class DefaultTransactionContext implements TransactionContext {
+
+    /** Far fewer than the requests that a node admits, so that a large transaction does not overload it. */
+    private static final int MAX_CONCURRENT_READS = 2048;
+
     private final Router router;
     private final TransactionRequests requests;
     private final TransactionLog log;
@@ -73,7 +77,10 @@ final class DefaultTransactionContext implements TransactionContext {
     @Override
     public <K, V> Map<K, V> getAll(Cache<K, V> cache, Collection<? extends K> keys) {
         Stream<Key> encoded = Objects.requireNonNull(keys, "keys").stream().map(key -> keyOf(cache, key));
-        prefetch(internal(cache), encoded.distinct().filter(log::isUnused).toList());
+        List<Key> unused = encoded.distinct().filter(log::isUnused).toList();
+        for (int from = 0; from < unused.size(); from += MAX_CONCURRENT_READS) {
+            prefetch(internal(cache), unused.subList(from, Math.min(unused.size(), from + MAX_CONCURRENT_READS)));
+        }
         Map<K, V> found = new LinkedHashMap<>();
         keys.forEach(key -> get(cache, key).ifPresent(value -> found.put(key, value)));
         return Collections.unmodifiableMap(found);
