@@ -7,7 +7,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
+import io.murmur.client.FencedLock;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.QueueView;
 import io.murmur.client.RequestOptions;
 import io.murmur.node.HttpToken;
 import io.murmur.node.Node;
@@ -44,7 +46,7 @@ import java.util.stream.IntStream;
 
 /**
  * Training workload for the JVM's ahead-of-time cache. Runs four nodes in one process through requests at several
- * consistency levels, Redis commands, an import, a restart, a join and a leave.
+ * consistency levels, locks, queues, transactions, Redis commands, an import, a restart, a join and a leave.
  *
  * <p>The JVM archives the loaded classes and, from Java 25, the method profiles (JEP 483 and 515). A node started with
  * the archive warms up faster, including the code for its first join (docs/decisions/0022). {@code murmur train} runs
@@ -126,6 +128,7 @@ public final class TrainingRun implements AutoCloseable {
                     List.of(ConsistencyLevel.QUORUM, ConsistencyLevel.ONE, ConsistencyLevel.ALL)) {
                 call(cache, level);
             }
+            runJavaLoad(client);
             runRedisLoad(node("a").respPort());
             runAtomicRedisLoad(node("a").respPort());
             runTransactions();
@@ -285,6 +288,36 @@ public final class TrainingRun implements AutoCloseable {
         }
         permits.acquireUninterruptibly(IN_FLIGHT);
         permits.release(IN_FLIGHT);
+    }
+
+    /** Uses the locks, queues and transactions of the Java client from many threads. */
+    private void runJavaLoad(MurmurClient client) {
+        Cache<String, Long> counters = client.cache("default", Codec.string(), Codec.decimal());
+        QueueView<byte[]> queue = counters.queueView("jobs", Codec.bytes());
+        try (ExecutorService threads = Executors.newFixedThreadPool(IN_FLIGHT)) {
+            List<CompletableFuture<Void>> rounds = new ArrayList<>();
+            for (int round = 0; round < requestsPerPhase / 10; round++) {
+                String name = "account-" + round;
+                rounds.add(CompletableFuture.runAsync(() -> runJob(client, queue, counters, name), threads));
+            }
+            rounds.forEach(CompletableFuture::join);
+        }
+    }
+
+    private static void runJob(
+            MurmurClient client, QueueView<byte[]> queue, Cache<String, Long> counters, String name) {
+        FencedLock lock = client.lock(name);
+        lock.lock();
+        try {
+            queue.send(VALUE);
+            client.transaction(
+                    tx -> tx.put(counters, name, tx.get(counters, name).orElse(0L) + 1));
+            queue.receive(Duration.ZERO).ifPresent(queue::acknowledge);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            lock.unlock();
+        }
     }
 
     private static byte[] key(int number) {

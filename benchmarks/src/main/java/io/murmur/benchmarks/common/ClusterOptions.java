@@ -73,6 +73,12 @@ public final class ClusterOptions {
      * @param portOffset the distance of their ports from {@code --base-port}
      */
     public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
+        train(home);
+        return start(home, data.resolve(folder), basePort + portOffset, List.of());
+    }
+
+    /** Creates the JVM archive of a checkout, unless it is up to date. */
+    public static void train(Path home) throws IOException, InterruptedException {
         Process training = new ProcessBuilder(
                         home.resolve("murmur").toAbsolutePath().toString(), "train")
                 .inheritIO()
@@ -80,7 +86,6 @@ public final class ClusterOptions {
         if (training.waitFor() != 0) {
             throw new IOException("cannot train the build in " + home + "; run ./murmur train there");
         }
-        return start(home, data.resolve(folder), basePort + portOffset, List.of());
     }
 
     /** Rejects a {@code --baseline} folder that {@link #startBuild} could not start. */
@@ -91,7 +96,8 @@ public final class ClusterOptions {
         }
     }
 
-    private static LocalCluster.Hosts launchedFrom(Path home, List<String> jvmOptions) {
+    /** Returns the loopback host, on which the launcher of a checkout starts the nodes. */
+    public static LocalCluster.Hosts launchedFrom(Path home, List<String> jvmOptions) {
         return new LocalCluster.Hosts() {
             @Override
             public String address(int node) {

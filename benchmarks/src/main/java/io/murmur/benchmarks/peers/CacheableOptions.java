@@ -112,6 +112,13 @@ public final class CacheableOptions {
                 : MODULE.classPath();
     }
 
+    /** Returns the checkout whose launcher starts the nodes of a Murmur cache. */
+    public Path checkout(String cache) {
+        return baseline != null && cache.equals("baseline")
+                ? baseline
+                : PeerModule.benchmarks().resolve("..");
+    }
+
     public List<String> operations() {
         return operations;
     }

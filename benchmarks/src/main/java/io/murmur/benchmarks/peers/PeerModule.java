@@ -59,7 +59,7 @@ record PeerModule(String folder) {
     }
 
     /** Finds the {@code benchmarks} directory above the JAR or directory that contains this class. */
-    private static Path benchmarks() {
+    static Path benchmarks() {
         try {
             Path location = Path.of(PeerModule.class
                     .getProtectionDomain()

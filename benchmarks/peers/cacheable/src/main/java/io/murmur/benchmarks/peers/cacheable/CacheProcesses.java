@@ -4,29 +4,25 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.Closer;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.common.RedisProcesses.Appending;
+import io.murmur.benchmarks.peers.CacheableOptions;
 import io.murmur.benchmarks.peers.HazelcastServers;
 import io.murmur.benchmarks.peers.hazelcast.HazelcastMember;
 import io.murmur.cli.demo.LocalCluster;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The processes of one compared cache: its servers, and a {@link BenchmarkApplication} that uses them. */
 final class CacheProcesses {
 
     private static final String HOST = "127.0.0.1";
     private static final int NODES = 3;
-    private static final String MAIN_CLASS = "io.murmur.cli.Main";
-
-    /** The main class of builds without the module {@code cli}. */
-    private static final String OLD_MAIN_CLASS = "io.murmur.node.cli.Main";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -43,10 +39,10 @@ final class CacheProcesses {
      * @param port the first of three consecutive ports
      * @param closer stops the processes and deletes their files
      */
-    CacheProcesses(String cache, String classPath, int port, int keys, String threadKind, Closer closer)
+    CacheProcesses(String cache, CacheableOptions options, int port, Closer closer)
             throws IOException, InterruptedException {
         this.cache = cache;
-        this.classPath = classPath;
+        this.classPath = options.classPath(cache);
         this.port = port;
         this.closer = closer;
         Path folder = Files.createTempDirectory("cacheable");
@@ -57,14 +53,19 @@ final class CacheProcesses {
             case "redisson" -> startValkey(folder, Appending.NO);
             case "redisson-fsync" -> startValkey(folder, Appending.ALWAYS);
             case "caffeine" -> {}
-            default -> startMurmur(folder.resolve("data"));
+            default -> startMurmur(options.checkout(cache), folder.resolve("data"));
         }
         this.servers = ProcessHandle.current()
                 .children()
                 .filter(child -> !others.contains(child))
                 .toList();
         this.application = java(
-                BenchmarkApplication.class, Redirect.INHERIT, cache, address(0), Integer.toString(keys), threadKind);
+                BenchmarkApplication.class,
+                Redirect.INHERIT,
+                cache,
+                address(0),
+                Integer.toString(options.keys()),
+                options.threadKind());
     }
 
     String cache() {
@@ -95,23 +96,10 @@ final class CacheProcesses {
                 .sum();
     }
 
-    /** Starts three nodes with fsync and one shard each. */
-    private void startMurmur(Path folder) throws IOException, InterruptedException {
-        String mainClass = cache.equals("baseline") && !hasCliModule() ? OLD_MAIN_CLASS : MAIN_CLASS;
-        LocalCluster.Hosts hosts = new LocalCluster.Hosts() {
-            @Override
-            public String address(int node) {
-                return HOST;
-            }
-
-            @Override
-            public List<String> run(int node, List<String> command) {
-                List<String> changed = new ArrayList<>(command);
-                changed.set(command.indexOf("-cp") + 1, classPath);
-                changed.set(command.indexOf(MAIN_CLASS), mainClass);
-                return changed;
-            }
-        };
+    /** Starts three nodes with fsync and one shard each, with the launcher and the JVM archive of their checkout. */
+    private void startMurmur(Path checkout, Path folder) throws IOException, InterruptedException {
+        ClusterOptions.train(checkout);
+        LocalCluster.Hosts hosts = ClusterOptions.launchedFrom(checkout, List.of());
         LocalCluster cluster =
                 new LocalCluster(folder, port, NODES, NODES, List.of("--set", "shards=1"), List.of(), hosts);
         closer.register(cluster::close);
@@ -120,14 +108,6 @@ final class CacheProcesses {
         cluster.startFounders();
         for (int node = 0; node < NODES; node++) {
             cluster.awaitReady(node);
-        }
-    }
-
-    /** Returns whether the module {@code cli} is among the libraries, whose folder ends the class path. */
-    private boolean hasCliModule() throws IOException {
-        String libraries = classPath.substring(classPath.lastIndexOf(File.pathSeparatorChar) + 1);
-        try (Stream<Path> jars = Files.list(Path.of(libraries).getParent())) {
-            return jars.anyMatch(jar -> jar.getFileName().toString().startsWith("murmur-cli-"));
         }
     }
 

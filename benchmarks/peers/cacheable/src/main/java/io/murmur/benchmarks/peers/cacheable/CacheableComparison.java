@@ -55,8 +55,7 @@ final class CacheableComparison {
             List<CacheProcesses> caches = new ArrayList<>();
             for (String cache : options.caches()) {
                 int port = FIRST_PORT + PORTS_PER_CACHE * caches.size();
-                caches.add(new CacheProcesses(
-                        cache, options.classPath(cache), port, options.keys(), options.threadKind(), closer));
+                caches.add(new CacheProcesses(cache, options, port, closer));
             }
             for (String operation : options.operations()) {
                 List<CacheProcesses> capable = caches.stream()
