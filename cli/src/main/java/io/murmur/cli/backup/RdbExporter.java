@@ -13,7 +13,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.KeyKind;
 import io.murmur.model.ring.Caches;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.RdbDialect;

@@ -10,7 +10,7 @@ import io.murmur.migration.data.RedisKeyState;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.redis.value.RdbValueConverter;
 import java.time.Instant;
 import java.util.Optional;

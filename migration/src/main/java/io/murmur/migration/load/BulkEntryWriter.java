@@ -26,7 +26,7 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest.BulkEntry;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

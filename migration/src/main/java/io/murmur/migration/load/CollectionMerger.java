@@ -6,7 +6,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PagedTree;
 import io.murmur.datatypes.tree.Root;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;

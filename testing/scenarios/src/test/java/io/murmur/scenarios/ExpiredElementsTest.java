@@ -17,7 +17,7 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.simulation.ClusterScenario;
 import java.util.ArrayList;
 import java.util.List;

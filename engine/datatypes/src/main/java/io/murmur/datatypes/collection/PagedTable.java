@@ -4,7 +4,7 @@ import io.murmur.datatypes.tree.PagedTree;
 import io.murmur.datatypes.tree.Root;
 import io.murmur.datatypes.tree.TreeEntry;
 import io.murmur.model.Cell;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

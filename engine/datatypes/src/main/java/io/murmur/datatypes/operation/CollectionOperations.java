@@ -7,7 +7,7 @@ import io.murmur.model.DataType;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Result;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the operations that all views share. They do not read the elements. */

@@ -14,7 +14,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -10,7 +10,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;

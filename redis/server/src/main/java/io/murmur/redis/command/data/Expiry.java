@@ -3,7 +3,7 @@ package io.murmur.redis.command.data;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

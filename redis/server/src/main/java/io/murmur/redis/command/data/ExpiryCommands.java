@@ -1,6 +1,6 @@
 package io.murmur.redis.command.data;
 
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.data.ExpiryUpdates.Condition;
 import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;

@@ -4,7 +4,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.ExpiringValue;
+import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
 import java.util.Set;

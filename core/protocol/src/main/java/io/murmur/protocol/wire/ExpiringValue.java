@@ -1,10 +1,7 @@
-package io.murmur.protocol;
+package io.murmur.protocol.wire;
 
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
-import io.murmur.protocol.wire.MalformedException;
-import io.murmur.protocol.wire.WireReader;
-import io.murmur.protocol.wire.WireWriter;
 import java.nio.ByteBuffer;
 
 /**
