@@ -27,7 +27,7 @@ final class PinnedSlots implements CellObserver {
     private final CacheScan scan;
     private final Map<String, @Nullable SlotState[]> byCache = new HashMap<>();
 
-    /** What is known about one slot of a cache. */
+    /** The state of one slot of a cache. */
     private static final class SlotState {
         /** Whether a pinned cell has been found by the scan, or written since the scan began. */
         private boolean hasPinnedCell;

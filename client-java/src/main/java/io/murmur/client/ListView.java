@@ -12,7 +12,7 @@ import java.util.concurrent.BlockingDeque;
  * an index outside it throws an {@link IndexOutOfBoundsException}. See {@link CollectionView} for other errors and
  * thread-safety.
  *
- * <p>Iteration goes by index, so it skips or repeats elements if earlier ones are removed or inserted meanwhile.
+ * <p>Iteration uses indexes, so it skips or repeats elements if earlier ones are removed or inserted meanwhile.
  *
  * <p>A polled element is gone even if the application fails before it has processed the element. Use a
  * {@link QueueView} for work that must not be lost.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Floods size-limited caches with new keys, beside the busy queue of a {@link QueueWorkload} and several queues that
- * nobody reads. Eviction must not remove a message of any of them.
+ * no client reads. Eviction must not remove a message of any of them.
  */
 public final class FloodedQueuesWorkload extends AbstractWorkload {
 

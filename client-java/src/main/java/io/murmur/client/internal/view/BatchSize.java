@@ -4,7 +4,7 @@ import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurException.Effect;
 import java.util.function.IntFunction;
 
-/** The number of elements to request at once, which shrinks if they do not fit into a reply. Not thread-safe. */
+/** The number of elements in one request, which shrinks if they do not fit into a reply. Not thread-safe. */
 final class BatchSize {
     /** The initial size for an iterator, whose caller may stop early. */
     static final int FOR_ITERATION = 256;

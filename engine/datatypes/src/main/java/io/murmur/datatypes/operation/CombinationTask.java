@@ -138,7 +138,7 @@ final class CombinationTask implements CommitCoordinator.Task {
             result = request.isWrite() ? store(run) : read(run);
         } catch (InvalidOperationException e) {
             if (record != null) {
-                // Another attempt must not succeed after the client has been told that the request had no effect.
+                // Another attempt must not succeed after the client has learned that the request had no effect.
                 record.storeConflict(run, 0);
             }
             result = rejected(String.valueOf(e.getMessage()));
