@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Implements the multi-key operations. Keys with the same first replica share a request. Thread-safe. */
@@ -29,6 +30,11 @@ public final class BatchOperations<K, V> {
 
     /** Approximate maximum size of the keys and values in one request. */
     private static final int MAX_BYTES = 1 << 20;
+
+    /** Number of keys of one operation above which its requests take turns. A node would reject the excess. */
+    private static final int MAX_KEYS_IN_FLIGHT = 8192;
+
+    private static final CompletableFuture<?> NO_WAIT = CompletableFuture.completedFuture(null);
 
     private static final TypedValue NO_VALUE = TypedValue.string(new byte[0]);
 
@@ -62,13 +68,12 @@ public final class BatchOperations<K, V> {
         for (K key : requestedKeys) {
             item(key, () -> NO_VALUE, items, invalid);
         }
-        List<CompletableFuture<BatchResult<K, ReadResult<V>>>> parts = new ArrayList<>();
-        for (List<Item<K>> chunk : chunks(items)) {
+        return merge("getAll", invalid, sendInChunks(items, (chunk, turn) -> {
             PendingCall call = requests.call(
-                    chunk.get(0).wireKey(), request(chunk, options, countsAsAccess), false, true, options);
-            parts.add(countsAsAccess ? readCompletely(call, chunk, List.of(), options) : read(call, chunk));
-        }
-        return merge("getAll", invalid, parts);
+                            chunk.get(0).wireKey(), request(chunk, options, countsAsAccess), false, true, options)
+                    .after(turn);
+            return countsAsAccess ? readCompletely(call, chunk, List.of(), options) : read(call, chunk);
+        }));
     }
 
     private PendingCall.RequestFactory request(
@@ -130,8 +135,7 @@ public final class BatchOperations<K, V> {
         List<Item<K>> items = new ArrayList<>();
         entries.forEach((key, value) -> item(key, () -> codec.value(value), items, invalid));
         CompletableFuture<List<TagGeneration>> tags = requests.acquireTags(options);
-        List<CompletableFuture<BatchResult<K, WriteResult>>> parts = new ArrayList<>();
-        for (List<Item<K>> chunk : chunks(items)) {
+        return merge("putAll", invalid, sendInChunks(items, (chunk, turn) -> {
             List<ClientRequest.PutEntry> chunkEntries = chunk.stream()
                     .map(item -> new ClientRequest.PutEntry(item.wireKey(), item.value()))
                     .toList();
@@ -150,10 +154,9 @@ public final class BatchOperations<K, V> {
                             true,
                             true,
                             options)
-                    .after(tags);
-            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null))));
-        }
-        return merge("putAll", invalid, parts);
+                    .after(CompletableFuture.allOf(tags, turn));
+            return submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null)));
+        }));
     }
 
     public CompletableFuture<BatchResult<K, WriteResult>> deleteAll(
@@ -164,13 +167,12 @@ public final class BatchOperations<K, V> {
         // Duplicates would be two writes of one key with the same version. Equal keys may be stored differently.
         Set<Item<K>> seen = new HashSet<>();
         items.removeIf(item -> !seen.add(item));
-        List<CompletableFuture<BatchResult<K, WriteResult>>> parts = new ArrayList<>();
-        for (List<Item<K>> chunk : chunks(items)) {
+        return merge("deleteAll", invalid, sendInChunks(items, (chunk, turn) -> {
             List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();
-            PendingCall call = requests.call(chunkKeys.get(0), deleteRequest(chunkKeys, options), true, true, options);
-            parts.add(submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null))));
-        }
-        return merge("deleteAll", invalid, parts);
+            PendingCall call = requests.call(chunkKeys.get(0), deleteRequest(chunkKeys, options), true, true, options)
+                    .after(turn);
+            return submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null)));
+        }));
     }
 
     static PendingCall.RequestFactory deleteRequest(List<Key> keys, DefaultRequestOptions options) {
@@ -227,6 +229,23 @@ public final class BatchOperations<K, V> {
                     return merged;
                 });
         return requests.router().observed(operation, requests.cacheName(), all);
+    }
+
+    /**
+     * Starts a request for each chunk of the items.
+     *
+     * @param sender receives a chunk, and the future that its request must wait for
+     */
+    private <T> List<CompletableFuture<T>> sendInChunks(
+            List<Item<K>> items, BiFunction<List<Item<K>>, CompletableFuture<?>, CompletableFuture<T>> sender) {
+        List<List<Item<K>>> chunks = chunks(items);
+        long maxRequests = Math.max(1, (long) chunks.size() * MAX_KEYS_IN_FLIGHT / Math.max(1, items.size()));
+        List<CompletableFuture<T>> parts = new ArrayList<>();
+        for (List<Item<K>> chunk : chunks) {
+            parts.add(sender.apply(
+                    chunk, parts.size() < maxRequests ? NO_WAIT : parts.get((int) (parts.size() - maxRequests))));
+        }
+        return parts;
     }
 
     /** Groups keys by their first replica, in chunks that each fit into one request. */
