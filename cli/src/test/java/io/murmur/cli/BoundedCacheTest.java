@@ -253,7 +253,7 @@ class BoundedCacheTest {
             }
 
             client.alterCache(
-                    "default", CacheOptions.defaults().maxEntries(2 * count).eviction(CacheOptions.Eviction.LRU));
+                    "default", CacheOptions.defaults().maxEntries(2L * count).eviction(CacheOptions.Eviction.LRU));
             Await.until("the cache is within its size limit", () -> Iterables.size(cache.keys()) <= 2 * count);
 
             assertThat(queues).allMatch(queue -> queue.size() == 1);

@@ -34,6 +34,7 @@ final class PermitRequests {
     private static final long POLL_TIMEOUT_FACTOR = 3;
 
     /** The wrapper keeps {@link CompletableFuture} from starting a thread per task on a machine with few cores. */
+    @SuppressWarnings("UnnecessaryMethodReference")
     static final Executor COMMON_POOL = ForkJoinPool.commonPool()::execute;
 
     private final Router router;
@@ -126,6 +127,7 @@ final class PermitRequests {
     }
 
     /** Completes a future after a delay, or fails it if the client is closed first. */
+    @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
     <T> void completeAfter(long nanos, CompletableFuture<T> future, T value) {
         if (nanos == 0) {
             future.complete(value);

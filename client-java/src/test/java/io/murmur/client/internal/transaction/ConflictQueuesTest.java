@@ -30,7 +30,7 @@ class ConflictQueuesTest {
         Thread reader = new Thread(() -> second.joinIfQueued(FIELD));
         reader.start();
         while (reader.isAlive() && reader.getState() != Thread.State.WAITING) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         assertThat(reader.isAlive()).isTrue();
         first.onOutcome(true);
