@@ -90,6 +90,7 @@ final class DefaultRateLimiter implements RateLimiter {
     }
 
     @Override
+    @SuppressWarnings("NullAway") // Null is the only value of Void.
     public CompletableFuture<Void> acquireAsync(int permits) {
         return acquireAsync(permits, FOREVER, attempt -> null);
     }

@@ -228,7 +228,7 @@ final class ObjectStreamFormat implements ValueFormat {
         private String text(int start, long unreadBytes) {
             expect(unreadBytes >= 0 && unreadBytes <= in.remaining());
             in.position(in.position() + (int) unreadBytes);
-            return new String(in.array(), start, in.position() - start, StandardCharsets.ISO_8859_1);
+            return new String(in.array(), in.arrayOffset() + start, in.position() - start, StandardCharsets.ISO_8859_1);
         }
     }
 
