@@ -125,7 +125,7 @@ public final class DefaultNearCache<K, V> implements NearCache<K, V> {
                 .asMap();
     }
 
-    /** Returns the key itself, or its bytes if {@code equals} does not tell which entry it belongs to. */
+    /** Returns the key itself, or its bytes if {@code equals} does not identify its entry. */
     private Object localKey(K key) {
         if (key instanceof byte[] bytes) {
             return ByteBuffer.wrap(bytes);

@@ -144,7 +144,7 @@ public final class TransactionRun {
         checkWrittenBytes(writtenBytes);
     }
 
-    /** Fails the current run if a transaction may not write so many bytes. */
+    /** Fails the current run if {@code bytes} exceeds the limit on the writes of a transaction. */
     public static void checkWrittenBytes(long bytes) {
         if (bytes > TransactionFunction.MAX_WRITTEN_BYTES) {
             throw tooLarge("write at most " + (TransactionFunction.MAX_WRITTEN_BYTES >> 20) + " MiB");

@@ -53,7 +53,7 @@ public final class Serializers {
     }
 
     /**
-     * Returns a codec by name, for values that cannot be loaded again, such as session attributes. The built-in codecs
+     * Returns the named codec, for values that cannot be loaded again, such as session attributes. The built-in codecs
      * give default values to the fields that a stored value lacks, and implement {@link Codec#encodeReplacement}.
      *
      * <p>The codec decodes each value that it encodes, and throws an {@link IllegalArgumentException} if that fails.
