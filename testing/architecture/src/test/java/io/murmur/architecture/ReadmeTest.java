@@ -87,11 +87,17 @@ class ReadmeTest {
             {"A script on the same two keys, 16 connections", "script on the same two keys, all nodes"}
         };
         for (String[] row : rows) {
-            List<Double> rates = cost.figures("commands/s", row[1]);
-            table.append(cost.rate(row[0], "commands/s", row[1]).strip())
-                    .append(String.format(Locale.ROOT, " %.1f |\n", rates.get(1) / rates.get(0)));
+            table.append(rateWithRatio(cost, row[0], "commands/s", row[1]));
         }
-        return table.toString();
+        Result transactions = new Result("transactions", "server", "Murmur", "peer, synced");
+        String jobs = "BullMQ jobs of one worker ([`bench transactions`](benchmarks/results/transactions.md))";
+        return table + rateWithRatio(transactions, jobs, "calls/s", "BullMQ drains a backlog, one node");
+    }
+
+    private static String rateWithRatio(Result result, String title, String column, String load) {
+        List<Double> rates = result.figures(column, load);
+        return result.rate(title, column, load).strip()
+                + String.format(Locale.ROOT, " %.1f |\n", rates.get(1) / rates.get(0));
     }
 
     private static String spring() throws IOException {
