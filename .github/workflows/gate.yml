@@ -1,5 +1,5 @@
-# Runs the stages of ".ci/run", which every change must pass. They run in parallel here, which leaves time for upgrade,
-# tck, browser and kafka.
+# Runs the stages of ".ci/run", which every change must pass. They run in parallel here, which leaves time for the
+# shorter stages of ".ci/run --all".
 name: gate
 
 on:
@@ -20,5 +20,5 @@ jobs:
     uses: ./.github/workflows/stages.yml
     with:
       stages: >-
-        ["tests", "tck", "demo", "slow", "upgrade", "browser", "redis-clients", "redis-suite", "kafka", "chart",
-        "alerts", "docker", "lua", "simulator", "lint"]
+        ["tests", "tck", "demo", "slow", "faults", "upgrade", "browser", "redis-clients", "redis-suite", "kafka",
+        "chart", "alerts", "docker", "lua", "simulator", "mutants", "lint"]

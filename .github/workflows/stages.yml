@@ -47,7 +47,7 @@ jobs:
           java-version: 25
           cache: maven
       - name: Install micromamba, which fetches Redis, Valkey and Helm
-        if: matrix.stage == 'redis-clients' || matrix.stage == 'soak-redis' || matrix.stage == 'chart' || matrix.stage == 'release'
+        if: contains(fromJSON('["redis-clients", "faults", "soak-redis", "chart", "release"]'), matrix.stage)
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -72,7 +72,7 @@ class AtomicProcessesTest {
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void historiesAreLinearizableAfterKillsAndPauses() throws Exception {
         injectFaultsAndCheck(3);
     }

@@ -144,6 +144,7 @@ class BucketBackupTest {
     }
 
     @Test
+    @Tag("faults")
     void restoresToPointInTimeAndArchiverExitsOnLostLock(TestBucket bucket) throws Exception {
         String url = bucket.url("shop");
         try (TestCluster cluster = TestCluster.started(folder.resolve("first"), "a");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Redis commands that wait in the socket buffers of a node process while it is paused with SIGSTOP. */
-@Tag("slow")
+@Tag("faults")
 class FrozenProcessTest {
 
     private static final int NODES = 3;

@@ -42,7 +42,7 @@ class FullDiskTest {
 
     /** With no free-space reserve, the file system returns ENOSPC in the middle of a write. */
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void fullDiskRejectsOnlyWritesAndRecoversWhenSpaceIsFreed() throws Exception {
         fillAndEmpty("0");
     }

@@ -49,7 +49,7 @@ class IsolatedNodeTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void rejectsWritesWhileIsolatedAndRecovers() throws Exception {
         try (NamespacedCluster networks = networks()) {
             try (RespClient client = awaitServing(networks)) {

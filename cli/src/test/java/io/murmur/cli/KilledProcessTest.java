@@ -54,6 +54,7 @@ class KilledProcessTest {
 
     /** Otherwise the client would wait for its full timeout, and again after reconnecting. */
     @Test
+    @Tag("faults")
     void pausedNodeDisconnectsClientsAndServesAfterResume() throws Exception {
         try (LocalCluster cluster = cluster(1, true);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
@@ -76,6 +77,7 @@ class KilledProcessTest {
 
     /** Jedis refreshes its slot map immediately, and fails if the map still points to the paused node. */
     @Test
+    @Tag("faults")
     void peersDropPausedNodeFromSlotMapBeforeClientsAreDisconnected() throws Exception {
         try (LocalCluster cluster = cluster(2, true);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that three node processes survive concurrent large values whose total size exceeds their heaps. */
-@Tag("slow")
+@Tag("faults")
 class LargeValueFloodTest {
 
     private static final int NODES = 3;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Verifies that peers find a node that restarts with the same host name and a new IP address, as containers do. */
-@Tag("slow")
+@Tag("faults")
 class RestartWithNewIpTest {
 
     private static final int NODES = 3;

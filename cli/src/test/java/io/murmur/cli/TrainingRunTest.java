@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Verifies the training run, whose failure would otherwise go unnoticed because nodes also work without its archive.
  */
-@Tag("slow")
+@Tag("soak")
 final class TrainingRunTest {
 
     /** Three consistency levels, plus a node that is down, restarts, joins and leaves. */

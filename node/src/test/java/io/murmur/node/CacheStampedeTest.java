@@ -196,7 +196,7 @@ class CacheStampedeTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void anotherProcessLoadsAfterLoaderIsKilled() throws Exception {
         killsNext.set(true);
 

@@ -57,7 +57,7 @@ class MutantsTest {
 
     @ParameterizedTest
     @MethodSource("killedBySeed")
-    @Tag("slow")
+    @Tag("mutants")
     @Timeout(value = 2, unit = TimeUnit.HOURS) // An update may try all seeds.
     void storedSeedKillsMutant(Mutant mutant) throws IOException {
         Long stored = SEEDS.get(mutant.name());
@@ -88,7 +88,7 @@ class MutantsTest {
      */
     @ParameterizedTest
     @MethodSource("killedByTest")
-    @Tag("slow")
+    @Tag("mutants")
     void namedTestFailsWithoutTheMutant(Mutant mutant) throws ClassNotFoundException {
         LauncherDiscoveryRequest request = inGate(Objects.requireNonNull(mutant.test()));
         SummaryGeneratingListener listener = new SummaryGeneratingListener();

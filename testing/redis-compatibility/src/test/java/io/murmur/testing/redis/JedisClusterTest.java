@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.HostAndPort;
@@ -47,6 +48,7 @@ class JedisClusterTest extends ClientContract {
     @Test
     @Override
     @SuppressWarnings("JUnitMethodInvoked") // Overridden only to remove the soak tag.
+    @Tag("faults")
     void acknowledgedWritesSurviveServerKill() throws Exception {
         super.acknowledgedWritesSurviveServerKill();
     }

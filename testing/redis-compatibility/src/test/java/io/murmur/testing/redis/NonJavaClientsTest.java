@@ -23,6 +23,7 @@ class NonJavaClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"node/run", "python/conformance.py"})
+    @Tag("faults")
     void clusterClientLosesNoAcknowledgedWriteWhenANodeIsKilled(String program) throws Exception {
         runWithKill(program, "cluster");
     }

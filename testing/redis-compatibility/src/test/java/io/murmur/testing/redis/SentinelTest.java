@@ -189,6 +189,7 @@ class SentinelTest {
     // ---- Failover
 
     @Test
+    @Tag("faults")
     void clientsFailOverFromAKilledNodeAndLoseNothing() throws Exception {
         assertFailsOver(Fault.KILLED);
     }

@@ -52,7 +52,7 @@ class LockFaultsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void limitsHoldDuringEachKindOfFault(@TempDir Path folder) throws Exception {
         run(folder, 16, 2, 15, 1);
     }

@@ -86,7 +86,7 @@ class MutualExclusionTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("faults")
     void redissonFencedLockHasOneHolderWhileItsMasterIsKilled() throws Exception {
         contend("fenced-kill-", redissonClients(), nodes::whileKilled, nodes.sentinelMaster());
     }

@@ -38,6 +38,7 @@ class MigrationTest {
     }
 
     @Test
+    @Tag("faults")
     void movesUnderWritesSurvivesSigkillAndGoesBack() throws IOException {
         try (MigrationRun run = new MigrationRun(MigrationRun.source(REDIS_8_8).standalone(), target);
                 MixedWorkload workload = new MixedWorkload(run)) {
