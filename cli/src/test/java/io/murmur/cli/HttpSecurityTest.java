@@ -120,7 +120,7 @@ class HttpSecurityTest {
         HttpResponse<String> rejected = get("/ring", basic("alice", "alicealice"));
 
         assertThat(rejected.statusCode()).isEqualTo(403);
-        assertThat(rejected.body()).contains("user 'alice' lacks the admin permission");
+        assertThat(rejected.body()).contains("user 'alice' lacks the monitor permission");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PubSubMessage;
@@ -116,6 +117,7 @@ public final class Engine implements Receiver {
     private final KeyWaiters waiters = new KeyWaiters(key -> withWatcher(key, watcher -> watcher.watch(key)));
     private volatile @Nullable Ring ring;
     private volatile BiConsumer<NodeId, PubSubMessage> pubSubListener = (from, message) -> {};
+    private volatile BiConsumer<NodeId, InspectMessage> inspectListener = (from, message) -> {};
 
     private Engine(
             EngineSettings settings,
@@ -524,6 +526,11 @@ public final class Engine implements Receiver {
         pubSubListener = listener;
     }
 
+    /** Sets the listener for diagnostic queries and answers. It is called on the thread that calls {@link #receive}. */
+    public void onInspect(BiConsumer<NodeId, InspectMessage> listener) {
+        inspectListener = listener;
+    }
+
     /** Reports that a connection to a node has been opened. Call it on the control thread. */
     public void connected(NodeId node) {
         control.checkCurrent();
@@ -603,6 +610,7 @@ public final class Engine implements Receiver {
             case RingMessage ringMessage -> control.run(() -> membership().receive(from, ringMessage));
             case ClientRequest ignored -> LOG.error("ignoring a client request sent by a node: {}", message);
             case PubSubMessage pubSub -> pubSubListener.accept(from, pubSub);
+            case InspectMessage inspect -> inspectListener.accept(from, inspect);
             case ClientReply ignored -> LOG.error("ignoring a client reply sent by a node: {}", message);
             case Handshake ignored -> LOG.error("ignoring a repeated handshake: {}", message);
             default -> throw new IllegalStateException("unexpected message: " + message);

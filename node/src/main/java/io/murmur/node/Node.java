@@ -28,6 +28,7 @@ import io.murmur.node.http.dashboard.DashboardEventsEndpoint;
 import io.murmur.node.http.dashboard.DashboardFiles;
 import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
+import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
@@ -122,6 +123,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final ExecutorService background;
     private final ExecutorService hintThread;
     private final ExecutorService httpWorker;
+    private final ExecutorService inspectThread;
     private final Engine engine;
     private final Caches caches;
     private final CacheAdmin cacheAdmin;
@@ -131,6 +133,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final @Nullable RespPort resp;
     private final PubSubAdapter pubSub;
     private final NodeKeyEvents keyEvents;
+    private final ClusterInspector inspector;
     private final Readiness readiness;
     private final ShardLinks shardLinks = new ShardLinks();
     private final List<EventLoop> shardLoops = new ArrayList<>();
@@ -178,6 +181,7 @@ public final class Node implements NodeView, AutoCloseable {
             this.background = threads(BACKGROUND_THREADS, "background");
             this.hintThread = threads(1, "hints");
             this.httpWorker = threads(1, "pages");
+            this.inspectThread = threads(1, "inspect");
 
             for (int index = 0; index < configuration.shards(); index++) {
                 shardLoops.add(loops.next());
@@ -223,6 +227,8 @@ public final class Node implements NodeView, AutoCloseable {
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
             this.readiness = new Readiness(caches, self, engine, control, monitorDisk(), httpWorker, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
+            this.inspector = newInspector();
+            registerQueries();
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(
                     routes(),
@@ -292,6 +298,28 @@ public final class Node implements NodeView, AutoCloseable {
     @Override
     public int shardOfSlot(int slot) {
         return EngineConfiguration.shardOfSlot(configuration, slot);
+    }
+
+    private ClusterInspector newInspector() {
+        ClusterInspector created = new ClusterInspector(new ClusterInspector.Environment(
+                self,
+                configuration.name(),
+                engine::ring,
+                node -> shards().getFirst().query(shard -> shard.isAlive(node)),
+                shardLinks::send,
+                inspectThread,
+                clock,
+                ClusterInspector.TIMEOUT));
+        engine.onInspect(created::receive);
+        return created;
+    }
+
+    /** Registers the questions that this node answers. The HTTP port serves each at its path. */
+    private void registerQueries() {}
+
+    @Override
+    public ClusterInspector inspector() {
+        return inspector;
     }
 
     private DiskMonitor monitorDisk() {

@@ -6,6 +6,7 @@
  *
  * <ul>
  *   <li>{@code http.dashboard} and {@code http.endpoints}: the dashboard and the HTTP API, served by {@code http}.
+ *   <li>{@code inspect}: questions about the data that all nodes answer.
  *   <li>{@code control}: membership, readiness and cache administration.
  *   <li>{@code net}: the port for Java clients and other nodes, and the outgoing connections to other nodes.
  *   <li>{@code config}: the settings.

@@ -6,6 +6,11 @@ package io.murmur.security;
 public enum Permission {
     READ,
     WRITE,
-    /** Implies read and write. If granted on all caches, also allows the HTTP admin endpoints. */
+    /**
+     * If granted on all caches, allows the metrics, the status endpoints and the dashboard on the HTTP port. It shows
+     * no keys or values, and allows no changes.
+     */
+    MONITOR,
+    /** Implies all other permissions. If granted on all caches, also allows the HTTP admin endpoints. */
     ADMIN
 }

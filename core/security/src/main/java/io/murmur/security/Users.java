@@ -180,6 +180,7 @@ public final class Users {
         return Arrays.stream(Permission.values())
                 .filter(permission -> named.apply(permission).equals(text))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not one of read, write, admin"));
+                .orElseThrow(
+                        () -> new IllegalArgumentException("'" + text + "' is not one of read, write, monitor, admin"));
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.node.http;
 
+import io.murmur.security.User;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.net.InetSocketAddress;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param parameters the query parameters, decoded as UTF-8
  * @param body at most {@link HttpServer#MAX_BODY_BYTES} bytes; must not be modified
  * @param remote the client's address
+ * @param user the authenticated user, or null if no permissions restrict the client: it has the node's token, or
+ *     security is off. Also null for a route that needs no authentication.
  */
 public record EndpointRequest(
         HttpMethod method,
@@ -23,7 +26,8 @@ public record EndpointRequest(
         Map<String, String> parameters,
         HttpHeaders headers,
         byte[] body,
-        InetSocketAddress remote) {
+        InetSocketAddress remote,
+        @Nullable User user) {
 
     /** Limited to 15 digits, so that the value always fits in a long. */
     private static final String NUMBER = "[0-9]{1,15}";

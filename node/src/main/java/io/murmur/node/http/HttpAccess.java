@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Authenticates and authorizes HTTP requests.
  *
  * <p>The node's token ({@code Authorization: Bearer <token>}) grants full access. With security off, anonymous clients
- * may read status endpoints. With security on they may not, and a user with the admin permission on all caches also has
- * full access, by password (Basic) or token (Bearer).
+ * may read status endpoints. With security on, users log in by password (Basic) or token (Bearer). The monitor
+ * permission on all caches allows the status endpoints, and the admin permission on all caches grants full access.
  *
  * <p>To prevent cross-site request forgery, a change must have a JSON content type and must not come from another
  * origin. Browsers let any site post forms and plain text to local ports, but not JSON.
@@ -68,47 +68,68 @@ public class HttpAccess {
     }
 
     /**
+     * The outcome of a check.
+     *
+     * @param user see {@link EndpointRequest#user}
+     * @param rejection the error response, or null if the request is allowed
+     */
+    record Decision(@Nullable User user, @Nullable Response rejection) {
+
+        static final Decision UNRESTRICTED = new Decision(null, null);
+
+        static Decision rejected(Response response) {
+            return new Decision(null, response);
+        }
+    }
+
+    /**
      * Checks whether the request is allowed.
      *
-     * @param callback receives the error response, or null if allowed; may run later on another thread if a password
-     *     must be verified
+     * @param callback may run later on another thread if a password must be verified
      */
-    void check(
-            Route.AccessLevel required,
-            HttpHeaders headers,
-            InetSocketAddress remote,
-            Consumer<@Nullable Response> callback) {
-        boolean isChange = required == Route.AccessLevel.CHANGE;
+    void check(Route.AccessLevel required, HttpHeaders headers, InetSocketAddress remote, Consumer<Decision> callback) {
         WireCredentials presented = security == null ? null : credentials(headers);
-        if (required == Route.AccessLevel.NOTHING || (security == null && required == Route.AccessLevel.READ)) {
-            callback.accept(null);
+        if (required == Route.AccessLevel.NOTHING || (security == null && !isAdministration(required))) {
+            callback.accept(Decision.UNRESTRICTED);
         } else if (hasNodeToken(headers)) {
-            callback.accept(isChange ? checkCrossSiteRequest(headers) : null);
+            callback.accept(new Decision(null, checkCrossSiteRequest(required, headers)));
         } else if (security == null || presented == null) {
-            callback.accept(unauthorized(headers, null));
+            callback.accept(Decision.rejected(unauthorized(headers, null)));
         } else {
             security.authenticator()
                     .check(
                             presented,
                             remote.getHostString(),
-                            verdict -> callback.accept(rejectionFor(verdict, isChange, headers)));
+                            verdict -> callback.accept(decide(verdict, required, headers)));
         }
     }
 
-    private @Nullable Response rejectionFor(Verdict verdict, boolean isChange, HttpHeaders headers) {
+    private static boolean isAdministration(Route.AccessLevel level) {
+        return level == Route.AccessLevel.VALUES || level == Route.AccessLevel.CHANGE;
+    }
+
+    private Decision decide(Verdict verdict, Route.AccessLevel required, HttpHeaders headers) {
         return switch (verdict) {
-            case Verdict.Refused refused when refused.isPermanent() -> unauthorized(headers, refused.reason());
+            case Verdict.Refused refused
+            when refused.isPermanent() -> Decision.rejected(unauthorized(headers, refused.reason()));
             // Send no WWW-Authenticate challenge, which would make a browser prompt for another password.
             case Verdict.Refused refused ->
-                Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, refused.reason())
-                        .withHeader(HttpHeaderNames.RETRY_AFTER.toString(), RETRY_SECONDS);
-            case Verdict.Authenticated known
-            when !known.user().hasPermission(Permission.ADMIN, User.ANY_CACHE) ->
-                Response.error(
-                        HttpResponseStatus.FORBIDDEN,
-                        "user '" + known.user().name() + "' lacks the admin permission on \"*\"");
-            case Verdict.Authenticated ignored -> isChange ? checkCrossSiteRequest(headers) : null;
+                Decision.rejected(Response.error(HttpResponseStatus.SERVICE_UNAVAILABLE, refused.reason())
+                        .withHeader(HttpHeaderNames.RETRY_AFTER.toString(), RETRY_SECONDS));
+            case Verdict.Authenticated known ->
+                new Decision(known.user(), rejectionFor(known.user(), required, headers));
         };
+    }
+
+    private static @Nullable Response rejectionFor(User user, Route.AccessLevel required, HttpHeaders headers) {
+        Permission needed = isAdministration(required) ? Permission.ADMIN : Permission.MONITOR;
+        if (required == Route.AccessLevel.KEY || user.hasPermission(needed, User.ANY_CACHE)) {
+            return checkCrossSiteRequest(required, headers);
+        }
+        return Response.error(
+                HttpResponseStatus.FORBIDDEN,
+                "user '" + user.name() + "' lacks the " + needed.name().toLowerCase(Locale.ROOT)
+                        + " permission on \"*\"");
     }
 
     private static @Nullable WireCredentials credentials(HttpHeaders headers) {
@@ -155,13 +176,16 @@ public class HttpAccess {
                                 + tokenLocation
                                 + (security == null
                                         ? ""
-                                        : "; or log in as a user with the admin permission on all caches"))
+                                        : "; or log in as a user with the monitor or admin permission on all caches"))
                 .withHeader(
                         HttpHeaderNames.WWW_AUTHENTICATE.toString(),
                         security == null ? "Bearer realm=\"murmur\"" : "Basic realm=\"murmur\", charset=\"UTF-8\"");
     }
 
-    private static @Nullable Response checkCrossSiteRequest(HttpHeaders headers) {
+    private static @Nullable Response checkCrossSiteRequest(Route.AccessLevel required, HttpHeaders headers) {
+        if (required != Route.AccessLevel.CHANGE) {
+            return null;
+        }
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         if (origin != null && !origin.replaceFirst("^https?://", "").equals(headers.get(HttpHeaderNames.HOST))) {
             return Response.error(HttpResponseStatus.FORBIDDEN, "cross-origin changes are not allowed");

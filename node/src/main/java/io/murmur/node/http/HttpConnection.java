@@ -332,11 +332,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         route.accessLevel(),
                         head.headers(),
                         remote,
-                        rejection -> onLoop(() -> {
+                        decision -> onLoop(() -> {
                             // Do not execute a request that has timed out or whose client has disconnected.
                             if (state != State.RESPONDING || responder.hasResponded.get()) {
                                 return;
                             }
+                            Response rejection = decision.rejection();
                             if (rejection != null) {
                                 server.logRejection(remote, rejection.status().code() + " to " + route.description());
                                 responder.respond(rejection);
@@ -358,7 +359,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                                                         parameters,
                                                         head.headers(),
                                                         requestBody,
-                                                        remote),
+                                                        remote,
+                                                        decision.user()),
                                                 responder);
                             } catch (HttpStatusException e) {
                                 responder.respond(e.response());

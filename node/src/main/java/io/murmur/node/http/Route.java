@@ -23,11 +23,13 @@ public record Route(
     public enum AccessLevel {
         /** Never requires authentication. Used for health checks. */
         NOTHING,
-        /** Reads status. Requires authentication only if security is on. */
+        /** Describes one key. If security is on, requires a login, and the endpoint checks the user's permission. */
+        KEY,
+        /** Reads status. If security is on, requires the monitor permission. The endpoint hides key names. */
         READ,
-        /** Exposes cache values. Always requires authentication. */
+        /** Exposes cache values or the memory of the process. Always requires the token or an administrator. */
         VALUES,
-        /** Changes state. Always requires authentication and a same-origin JSON request. */
+        /** Changes state. Always requires the token or an administrator, and a same-origin JSON request. */
         CHANGE
     }
 

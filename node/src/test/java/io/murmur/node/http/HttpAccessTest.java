@@ -35,7 +35,7 @@ class HttpAccessTest {
                 need,
                 headers(namesAndValues),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
-                rejection -> results.add(Optional.ofNullable(rejection)));
+                decision -> results.add(Optional.ofNullable(decision.rejection())));
         return results.get(0).orElse(null);
     }
 

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests HTTP timeouts and limits on an embedded channel with a manual clock. */
@@ -249,7 +248,7 @@ class HttpConnectionTest {
     /** Access control whose checks complete only when the test triggers them. */
     private static final class DelayedAccess extends HttpAccess {
 
-        private final List<Consumer<@Nullable Response>> waiting = new ArrayList<>();
+        private final List<Consumer<Decision>> waiting = new ArrayList<>();
 
         DelayedAccess() {
             super("the-token", "", null);
@@ -261,11 +260,7 @@ class HttpConnectionTest {
         }
 
         @Override
-        void check(
-                Route.AccessLevel need,
-                HttpHeaders headers,
-                InetSocketAddress remote,
-                Consumer<@Nullable Response> callback) {
+        void check(Route.AccessLevel need, HttpHeaders headers, InetSocketAddress remote, Consumer<Decision> callback) {
             waiting.add(callback);
         }
     }
@@ -284,7 +279,7 @@ class HttpConnectionTest {
         EmbeddedChannel connected = connect(slow);
         send(connected, change(3));
 
-        access.waiting.forEach(callback -> callback.accept(null));
+        access.waiting.forEach(callback -> callback.accept(HttpAccess.Decision.UNRESTRICTED));
 
         assertThat(received(connected)).startsWith("HTTP/1.1 200 ");
         assertThat(changes).hasSize(1);

@@ -18,6 +18,7 @@ public sealed interface PeerMessage extends Message
                 VersionMessage,
                 GossipMessage,
                 ClockMessage,
+                InspectMessage,
                 TrackingMessage,
                 PubSubMessage {
 

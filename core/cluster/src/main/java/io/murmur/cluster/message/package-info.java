@@ -9,6 +9,7 @@
  *   <li>{@link RingMessage}, {@link Ballot}: agreement on the next ring.
  *   <li>{@link GossipMessage} with {@link EndpointDigest} and {@link EndpointState}: gossip.
  *   <li>{@link TrackingMessage}: change notifications. {@link PubSubMessage}: publish/subscribe.
+ *   <li>{@link InspectMessage}: diagnostic queries.
  *   <li>{@link PeerCalls}: assigns request ids and delivers each reply to its caller.
  * </ul>
  */

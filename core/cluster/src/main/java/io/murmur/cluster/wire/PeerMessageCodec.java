@@ -4,6 +4,7 @@ import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -67,6 +68,8 @@ public final class PeerMessageCodec extends MessageCodec {
             ClockCodec.write(out, m);
         } else if (message instanceof VersionMessage m) {
             VersionCodec.write(out, m);
+        } else if (message instanceof InspectMessage m) {
+            InspectCodec.write(out, m);
         } else if (message instanceof TrackingMessage m) {
             TrackingCodec.write(out, m);
         } else {
@@ -99,6 +102,9 @@ public final class PeerMessageCodec extends MessageCodec {
         }
         if (VersionCodec.isType(type)) {
             return VersionCodec.read(type, in);
+        }
+        if (InspectCodec.isType(type)) {
+            return InspectCodec.read(type, in);
         }
         if (GossipCodec.isType(type)) {
             return GossipCodec.read(type, in);

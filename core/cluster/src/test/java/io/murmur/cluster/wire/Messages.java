@@ -14,6 +14,7 @@ import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.cluster.message.GossipMessage;
+import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PubSubMessage;
@@ -116,6 +117,14 @@ final class Messages {
         kinds.put(
                 PubSubMessage.Ack.class,
                 Combinators.combine(longs(), millis(), booleans()).as(PubSubMessage.Ack::new));
+        Arbitrary<String> words = Arbitraries.strings().alpha().ofMaxLength(InspectMessage.MAX_NAME_BYTES);
+        kinds.put(
+                InspectMessage.Query.class, Combinators.combine(longs(), words).as(InspectMessage.Query::new));
+        kinds.put(
+                InspectMessage.Answer.class,
+                Combinators.combine(longs(), bytes(1000)).as(InspectMessage.Answer::new));
+        kinds.put(
+                InspectMessage.Failed.class, Combinators.combine(longs(), words).as(InspectMessage.Failed::new));
         kinds.put(VersionMessage.Query.class, longs().map(VersionMessage.Query::new));
         kinds.put(
                 VersionMessage.Pledge.class,

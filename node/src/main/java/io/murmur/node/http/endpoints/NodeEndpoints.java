@@ -16,6 +16,7 @@ public final class NodeEndpoints {
                 .add(new RepairEndpoints(node))
                 .add(new BackupEndpoints(node))
                 .add(new RequestEndpoints(node))
+                .add(new InspectEndpoints(node.inspector()))
                 .add(new Metrics(node))
                 .add(new ConfigEndpoints(node))
                 .add(new ConnectionEndpoints(node))

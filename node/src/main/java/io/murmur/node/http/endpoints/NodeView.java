@@ -13,6 +13,7 @@ import io.murmur.node.control.LoadMeter;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
 import io.murmur.redis.server.RespServer;
@@ -61,6 +62,9 @@ public interface NodeView {
 
     /** Returns the control loop, which runs gossip and ring changes. */
     ControlLoop control();
+
+    /** Returns the service that asks all nodes a question. */
+    ClusterInspector inspector();
 
     /** Returns the readiness check. */
     Readiness readiness();

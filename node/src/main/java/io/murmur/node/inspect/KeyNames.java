@@ -1,0 +1,115 @@
+package io.murmur.node.inspect;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.Key;
+import io.murmur.security.Permission;
+import io.murmur.security.User;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** Writes key names into an HTTP response, and hides those that the client may not read. Immutable. */
+public final class KeyNames {
+
+    /** Shows all keys: to the holder of the node's token, and to every client if security is off. */
+    public static final KeyNames ALL = new KeyNames(null);
+
+    /** Longer names are truncated. */
+    private static final int MAX_SHOWN_BYTES = 512;
+
+    private static final HexFormat HEX = HexFormat.of();
+    private static final HexFormat UPPER_HEX = HEX.withUpperCase();
+
+    private final @Nullable User user;
+
+    private KeyNames(@Nullable User user) {
+        this.user = user;
+    }
+
+    /** Returns the names that a user may see, or {@link #ALL} for null. */
+    public static KeyNames visibleTo(@Nullable User user) {
+        return new KeyNames(user);
+    }
+
+    /** Returns whether the client may read every key of a cache. An internal cache counts as its parent. */
+    public boolean mayRead(String cache) {
+        return user == null || user.hasPermission(Permission.READ, Key.baseCache(cache));
+    }
+
+    /** Returns whether the client may read an entry, and thus see its name and other text that belongs to it. */
+    public boolean mayRead(String cache, byte[] key) {
+        return mayRead(cache);
+    }
+
+    /**
+     * Puts {@code cache} into a JSON object. If the client may read the entry, also puts {@code key}, which is {@link
+     * #printable}, {@code keyBytes}, and {@code href}, the path of the key's details. Otherwise puts {@code "hidden":
+     * true}.
+     *
+     * @return {@code line}
+     */
+    public ObjectNode write(ObjectNode line, String cache, byte[] key) {
+        write(line, cache, key, mayRead(cache, key));
+        return line.has("key") && cache.equals(Key.baseCache(cache)) ? line.put("href", href(cache, key)) : line;
+    }
+
+    /** Writes a key of any kind. An internal record has no {@code href}, and needs permission on the whole cache. */
+    public ObjectNode write(ObjectNode line, Key key) {
+        return key.isEntry()
+                ? write(line, key.cache(), key.bytes())
+                : write(line, key.cache(), key.bytes(), mayRead(key.cache()));
+    }
+
+    private static ObjectNode write(ObjectNode line, String cache, byte[] key, boolean isVisible) {
+        line.put("cache", cache);
+        return isVisible ? line.put("key", printable(key)).put("keyBytes", key.length) : line.put("hidden", true);
+    }
+
+    /**
+     * Converts arbitrary bytes to text that is safe in a terminal. Valid UTF-8 is kept. Invalid bytes, and the bytes of
+     * control and invisible characters, become {@code \xNN}, and a backslash is doubled. After 512 bytes, the text ends
+     * with an ellipsis.
+     */
+    public static String printable(byte[] name) {
+        ByteBuffer in = ByteBuffer.wrap(Arrays.copyOf(name, Math.min(name.length, MAX_SHOWN_BYTES)));
+        CharBuffer valid = CharBuffer.allocate(in.remaining());
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        StringBuilder text = new StringBuilder();
+        while (in.hasRemaining()) {
+            decoder.reset().decode(in, valid.clear(), true);
+            valid.flip().codePoints().forEach(character -> append(text, character));
+            if (in.hasRemaining()) {
+                text.append("\\x").append(HEX.toHexDigits(in.get()));
+            }
+        }
+        return name.length > MAX_SHOWN_BYTES ? text + "…" : text.toString();
+    }
+
+    private static void append(StringBuilder text, int character) {
+        switch (Character.getType(character)) {
+            case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> {
+                for (byte b : Character.toString(character).getBytes(StandardCharsets.UTF_8)) {
+                    text.append("\\x").append(HEX.toHexDigits(b));
+                }
+            }
+            default -> text.append(character == '\\' ? "\\\\" : Character.toString(character));
+        }
+    }
+
+    /** Returns the HTTP path of an entry's details. */
+    public static String href(String cache, byte[] key) {
+        StringBuilder path = new StringBuilder("/keys/").append(cache).append('/');
+        for (byte b : key) {
+            if (b >= 0 && (Character.isLetterOrDigit(b) || "-._~".indexOf(b) >= 0)) {
+                path.append((char) b);
+            } else {
+                path.append('%').append(UPPER_HEX.toHexDigits(b));
+            }
+        }
+        return path.toString();
+    }
+}
