@@ -137,6 +137,7 @@
     <spring-data-redis.version>4.1.2</spring-data-redis.version>
     <spring-integration.version>7.2.0</spring-integration.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <tink.version>1.24.0</tink.version>
     <xz.version>1.12</xz.version>
 
     <!-- Fails on Error Prone's errors and warnings (-Werror) and on NullAway. Purely stylistic checks are off. -->
@@ -497,6 +498,18 @@
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
+      </dependency>
+      <!-- Encrypted backups. They use only the cipher, so the libraries that parse Tink's keysets are excluded. -->
+      <dependency>
+        <groupId>com.google.crypto.tink</groupId>
+        <artifactId>tink</artifactId>
+        <version>${tink.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- S3 backups. They use the JDK's HTTP client, so the other HTTP clients are excluded. -->
       <dependency>

@@ -58,6 +58,10 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.crypto.tink</groupId>
+      <artifactId>tink</artifactId>
+    </dependency>
     <!-- Backups in S3. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

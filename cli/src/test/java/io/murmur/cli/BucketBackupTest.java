@@ -155,7 +155,7 @@ class BucketBackupTest {
             Instant written = Instant.now();
             StringWriter output = new StringWriter();
             FutureTask<Integer> archiver = new FutureTask<>(() -> runCli(output, "follow", url, http(cluster)));
-            ChangeArchive archive = BackupRepository.at(url).changes("default");
+            ChangeArchive archive = BackupRepository.at(url, null).changes("default");
             Thread archiverThread = Thread.ofPlatform().daemon().start(archiver);
             Instant moment;
             try {

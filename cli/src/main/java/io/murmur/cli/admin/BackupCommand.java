@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
             BackupListCommand.class,
             BackupVerifyCommand.class,
             BackupRestoreCommand.class,
-            BackupRemoveCommand.class
+            BackupRemoveCommand.class,
+            BackupGenerateKeyCommand.class
         },
         footer = {
             "",

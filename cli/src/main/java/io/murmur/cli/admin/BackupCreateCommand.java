@@ -1,11 +1,18 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.backup.Backup;
+import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
+import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** Implements {@code murmur backup create}: snapshots all nodes and downloads their SSTables. */
 @Command(
@@ -20,7 +27,7 @@ import picocli.CommandLine.Mixin;
         footer = {
             "",
             "Example: ./murmur backup create /backups/shop",
-            "         ./murmur backup create s3://backups/shop"
+            "         ./murmur backup create s3://backups/shop --key-file backup.key --keep 7"
         })
 final class BackupCreateCommand extends Subcommand {
 
@@ -33,6 +40,13 @@ final class BackupCreateCommand extends Subcommand {
     @Mixin
     private BackupCreator creator;
 
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "after a successful backup, remove all but the latest N. No other 'create' may run in this"
+                    + " location meanwhile (default: remove nothing)")
+    private @Nullable Integer keep;
+
     BackupCreateCommand() {
         this(Cleanup.MIN_DELAY);
     }
@@ -44,7 +58,20 @@ final class BackupCreateCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        creator.create(node, folder.open(), command());
+        if (keep != null && keep < 1) {
+            throw new ParameterException(command(), "--keep must be at least 1, not " + keep);
+        }
+        BackupRepository backups = folder.open();
+        Backup created = creator.create(node, backups, command());
+        if (keep != null) {
+            // The new backup is kept even if a wrong clock has given later names to others.
+            List<String> old = backups.names().reversed().stream()
+                    .filter(name -> !name.equals(created.name()))
+                    .skip(keep - 1L)
+                    .toList();
+            out().println(old.size() + " older backups removed; " + ByteSizes.format(backups.prune(old)) + " freed");
+            out().flush();
+        }
         return 0;
     }
 }

@@ -137,7 +137,7 @@ final class BackupCreator {
                 }
                 String name = line.path("name").asText();
                 int checksum = (int) line.path("crc32c").asLong();
-                String storedName = Backup.nameOf(snapshot.member().id(), checksum, name);
+                String storedName = backups.nameOf(snapshot.member().id(), checksum, name);
                 SavedFile file = new SavedFile(storedName, line.path("bytes").asLong(), checksum);
                 fetchedBytes += backups.fetch(file, from -> {
                     keepAlive(node, snapshots, unfetched);

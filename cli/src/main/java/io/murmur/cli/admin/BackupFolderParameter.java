@@ -2,9 +2,10 @@ package io.murmur.cli.admin;
 
 import io.murmur.cli.backup.BackupRepository;
 import java.io.IOException;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** The directory or S3 bucket parameter of the backup commands. */
+/** The directory or S3 bucket parameter of the backup commands, with the key of its files. */
 final class BackupFolderParameter {
 
     @Parameters(
@@ -14,7 +15,10 @@ final class BackupFolderParameter {
                     + " AWS_ENDPOINT_URL")
     private String folder = ".";
 
+    @Mixin
+    private BackupKeyOption key = new BackupKeyOption();
+
     BackupRepository open() throws IOException {
-        return BackupRepository.at(folder);
+        return key.open(folder);
     }
 }

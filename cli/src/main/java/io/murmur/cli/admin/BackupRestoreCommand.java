@@ -72,7 +72,7 @@ final class BackupRestoreCommand extends Subcommand {
     @Option(
             names = "--temp-folder",
             paramLabel = "FOLDER",
-            description = "directory for SSTables downloaded from S3, and for large collections with --to;"
+            description = "directory for downloaded or decrypted SSTables, and for large collections with --to;"
                     + " needs space for the whole backup (default: ${DEFAULT-VALUE})")
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 

@@ -65,6 +65,9 @@ public final class ExportCommand extends Subcommand {
     private @Nullable String name;
 
     @Mixin
+    private BackupKeyOption key = new BackupKeyOption();
+
+    @Mixin
     private SkippedKeysOption skippedKeys = new SkippedKeysOption();
 
     @Option(names = "--skip-functions", description = "omit the function libraries")
@@ -73,7 +76,7 @@ public final class ExportCommand extends Subcommand {
     @Option(
             names = "--temp-folder",
             paramLabel = "FOLDER",
-            description = "directory for the temporary backup, or for SSTables downloaded from S3; needs space for"
+            description = "directory for the temporary backup, or for downloaded or decrypted SSTables; needs space for"
                     + " the data of all nodes (default: ${DEFAULT-VALUE})")
     private Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
 
@@ -89,10 +92,12 @@ public final class ExportCommand extends Subcommand {
                 new RdbExporter.Options(cache, dialect(), skippedKeys.filter(command()), !skipsFunctions);
         checkPaths();
         if (location != null) {
-            BackupRepository backups = BackupRepository.at(location);
+            BackupRepository backups = key.open(location);
             export(backups, backups.read(name), options);
         } else if (name != null) {
             throw new ParameterException(command(), "--backup needs --from");
+        } else if (key.isSet()) {
+            throw new ParameterException(command(), "--key-file needs --from; the exported file is never encrypted");
         } else {
             // Fail fast on a wrong name, before the long download.
             node.cache(cache);

@@ -64,8 +64,13 @@ public record Backup(
      * Returns the name under which a node's file is backed up. It includes the checksum, because a node that has lost
      * its data may reuse file names.
      */
-    public static String nameOf(String node, int checksum, String file) {
+    static String nameOf(String node, int checksum, String file) {
         return node + "-" + String.format(Locale.ROOT, "%08x", checksum) + "-" + file;
+    }
+
+    /** Returns whether a name is that of a completely written SSTable file. */
+    static boolean isFileName(String name) {
+        return FILE.matcher(name).matches() && !name.endsWith(FolderStore.PART);
     }
 
     /** Returns whether a file came from a replica of {@code key}. A restore ignores the key in other files. */

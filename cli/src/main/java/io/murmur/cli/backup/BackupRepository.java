@@ -18,11 +18,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -57,26 +59,54 @@ public final class BackupRepository {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final BackupStore store;
+    private final @Nullable BackupKey key;
 
+    /** Opens unencrypted backups in a directory. */
     public BackupRepository(Path root) {
-        this(new FolderStore(root));
+        this(new FolderStore(root), null);
     }
 
-    private BackupRepository(BackupStore store) {
-        this.store = store;
+    private BackupRepository(BackupStore store, @Nullable BackupKey key) {
+        this.store = key == null ? store : new EncryptedStore(store, key);
+        this.key = key;
     }
 
-    /** Opens the backups at a local path or at {@code s3://bucket/prefix}. The AWS SDK is loaded only for S3. */
-    public static BackupRepository at(String location) throws IOException {
+    /**
+     * Opens the backups at a local path or at {@code s3://bucket/prefix}. The AWS SDK is loaded only for S3.
+     *
+     * @param key the key of all files in that location, or null if they are not encrypted
+     * @throws IOException if the location has backups that were written with another key, or without one
+     */
+    public static BackupRepository at(String location, @Nullable BackupKey key) throws IOException {
+        BackupStore store = storeAt(location);
+        // An archive may have many files, so it is listed only if there is no manifest.
+        if (!EncryptedStore.requireKey(store, MANIFESTS, SUFFIX, key)) {
+            for (String archive : store.list(CHANGES)) {
+                EncryptedStore.requireKey(store, CHANGES + "/" + archive, ChangeSegment.SUFFIX, key);
+            }
+        }
+        return new BackupRepository(store, key);
+    }
+
+    private static BackupStore storeAt(String location) throws IOException {
         if (location.startsWith("s3:/") || location.startsWith("S3:/")) {
-            return new BackupRepository(BucketStore.open(location));
+            return BucketStore.open(location);
         }
         if (location.matches("(?i)[a-z][a-z0-9]+:/.*")) {
             throw new IOException(
                     "unsupported URL scheme: the backup location must be a directory or s3://BUCKET/PREFIX;"
                             + " for an S3-compatible service, set AWS_ENDPOINT_URL");
         }
-        return new BackupRepository(Path.of(location));
+        return new FolderStore(Path.of(location));
+    }
+
+    /**
+     * Returns the name under which a node's file is backed up. With encryption, it has a keyed hash in place of the
+     * checksum, which would reveal something about the content.
+     */
+    public String nameOf(String node, int checksum, String file) {
+        String plain = Backup.nameOf(node, checksum, file);
+        return key == null ? plain : Backup.nameOf(node, key.hash(plain), file);
     }
 
     private static String tableFile(SavedFile file) {
@@ -161,6 +191,8 @@ public final class BackupRepository {
             }
         } catch (JsonProcessingException e) {
             throw damaged(manifest, e);
+        } catch (BackupStore.Modified e) {
+            throw new IOException(e.getMessage() + "; move it away, and use another backup", e);
         }
         throw damaged(manifest, null);
     }
@@ -183,7 +215,7 @@ public final class BackupRepository {
     public void write(Backup backup) throws IOException {
         Map<String, Long> sizes = store.sizes(TABLES);
         List<String> missing = backup.files().stream()
-                .filter(file -> sizes.getOrDefault(file.name(), -1L) != file.bytes())
+                .filter(file -> sizes.getOrDefault(file.name(), -1L) != store.storedSize(file.bytes()))
                 .map(file -> store.locate(tableFile(file)))
                 .toList();
         if (!missing.isEmpty()) {
@@ -220,7 +252,8 @@ public final class BackupRepository {
         if (!hasSafeName(file)) {
             throw new SourceFailure("'" + file.name() + "' is not a valid SSTable file name", null);
         }
-        if (store.has(tableFile(file), file)) {
+        // The name includes the checksum. Comparing the content in a bucket would download every SSTable each time.
+        if (store.size(tableFile(file)) == store.storedSize(file.bytes()) && (!store.isLocal() || isIntact(file))) {
             return 0;
         }
         CRC32C checksum = new CRC32C();
@@ -271,29 +304,36 @@ public final class BackupRepository {
                 new CountingOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum))) {
             store.read(tableFile(file), read);
             return matches(file, read.getCount(), checksum);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException | BackupStore.Modified e) {
             return false;
         }
     }
 
     /** Deletes a backup and the files that no other backup needs. Returns the number of bytes freed. */
     public long remove(String name) throws IOException {
-        Backup removed = read(name);
-        Set<String> needed = new HashSet<>();
+        Set<String> files = read(name).files().stream().map(SavedFile::name).collect(Collectors.toSet());
+        return remove(List.of(name), files::contains);
+    }
+
+    /**
+     * Deletes backups and all SSTables that no other backup needs, even those that a failed backup has left. Returns the
+     * number of bytes freed.
+     */
+    public long prune(List<String> backups) throws IOException {
+        return remove(backups, Backup::isFileName);
+    }
+
+    private long remove(List<String> backups, Predicate<String> mayDeleteFile) throws IOException {
+        SortedMap<String, Long> unneeded = store.sizes(TABLES);
+        unneeded.keySet().removeIf(mayDeleteFile.negate());
         for (String other : names()) {
-            if (!other.equals(name)) {
-                read(other).files().forEach(file -> needed.add(file.name()));
+            if (!backups.contains(other)) {
+                read(other).files().forEach(file -> unneeded.remove(file.name()));
             }
         }
-        Map<String, Long> sizes = store.sizes(TABLES);
-        List<SavedFile> unneeded = removed.files().stream()
-                .filter(file -> !needed.contains(file.name()))
-                .toList();
-        store.delete(List.of(manifestFile(name)));
-        store.delete(unneeded.stream().map(BackupRepository::tableFile).toList());
-        long freedBytes = unneeded.stream()
-                .mapToLong(file -> sizes.getOrDefault(file.name(), 0L))
-                .sum();
+        store.delete(backups.stream().map(BackupRepository::manifestFile).toList());
+        store.delete(unneeded.keySet().stream().map(file -> TABLES + "/" + file).toList());
+        long freedBytes = unneeded.values().stream().mapToLong(Long::longValue).sum();
         if (!names().isEmpty()) {
             Instant oldest = read(names().getFirst()).startTime();
             for (ChangeArchive archive : changes()) {
@@ -311,7 +351,7 @@ public final class BackupRepository {
     /**
      * Verifies the SSTables of a backup and opens them as a single store. Does not modify the backup.
      *
-     * @param temporary parent of a temporary directory with links to the SSTables, or copies from a bucket; that
+     * @param temporary parent of a temporary directory with links to the SSTables, or downloaded or decrypted copies; that
      *     directory is deleted when this method returns or the JVM shuts down
      * @throws IOException if files are damaged or missing; the callback is not run in that case
      */
@@ -345,7 +385,7 @@ public final class BackupRepository {
         try {
             store.linkOrCopy(tableFile(file), at);
             return file.matches(at);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException | BackupStore.Modified e) {
             return false;
         }
     }

@@ -1,10 +1,11 @@
 package io.murmur.cli.backup;
 
-import io.murmur.storage.sstable.SavedFile;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,11 +26,29 @@ interface BackupStore {
     /** Returns the name and size of each file in a directory, or an empty map if it does not exist. */
     SortedMap<String, Long> sizes(String folder) throws IOException;
 
-    /** Returns whether an SSTable file is already stored, so that a backup can skip it. */
-    boolean has(String name, SavedFile file) throws IOException;
+    /** Returns the size of a file in this store, or -1 if it does not exist. */
+    long size(String name) throws IOException;
+
+    /** Returns the size that a file with content of the given size has in this store. */
+    default long storedSize(long contentBytes) {
+        return contentBytes;
+    }
+
+    /** Returns whether files can be read without downloading them. */
+    boolean isLocal();
+
+    /** Opens a file. This method or the first read throws {@link NoSuchFileException} if the file does not exist. */
+    InputStream newInputStream(String name) throws IOException;
 
     /** Copies a file to a stream. Throws {@link NoSuchFileException} if the file does not exist. */
-    void read(String name, OutputStream to) throws IOException;
+    default void read(String name, OutputStream to) throws IOException {
+        try (InputStream in = newInputStream(name)) {
+            in.transferTo(to);
+        }
+    }
+
+    /** Throws {@link Modified} if a file was not written under this name. Only an encrypted store can detect that. */
+    default void authenticate(String name) throws IOException {}
 
     /** Returns the bytes of a small file. */
     default byte[] read(String name) throws IOException {
@@ -42,7 +61,18 @@ interface BackupStore {
      * Links or copies a file to a local path. If the file does not exist, this either creates a dangling link or throws
      * {@link NoSuchFileException}.
      */
-    void linkOrCopy(String name, Path target) throws IOException;
+    default void linkOrCopy(String name, Path target) throws IOException {
+        try (OutputStream out = Files.newOutputStream(target)) {
+            read(name, out);
+        } catch (Unavailable | Modified | NoSuchFileException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot copy " + locate(name) + " to " + target + " (" + e.getMessage()
+                            + "); set --temp-folder to a directory with enough space for the whole backup",
+                    e);
+        }
+    }
 
     /** Starts writing a file of the given size. */
     PendingFile create(String name, long bytes) throws IOException;
@@ -78,6 +108,15 @@ interface BackupStore {
 
         @Override
         default void close() throws IOException {}
+    }
+
+    /** Thrown when an encrypted file fails authentication. */
+    final class Modified extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Modified(String location, Throwable cause) {
+            super(location + " was modified, truncated or replaced after it was encrypted", cause);
+        }
     }
 
     /** Thrown when the store cannot be accessed. Does not imply that a file is damaged or missing. */

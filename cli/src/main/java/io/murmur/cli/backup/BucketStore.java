@@ -1,13 +1,10 @@
 package io.murmur.cli.backup;
 
 import com.google.common.collect.Lists;
-import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -120,20 +117,18 @@ final class BucketStore implements BackupStore {
         return key.substring((prefix + folder + "/").length()).replace("/", "");
     }
 
-    /**
-     * Returns whether an object with this name and size exists. The name already includes the checksum, and comparing
-     * content would download every SSTable for each backup.
-     */
     @Override
-    public boolean has(String name, SavedFile file) throws IOException {
-        return size(prefix + name) == file.bytes();
+    public boolean isLocal() {
+        return false;
     }
 
     /**
      * Returns the size of an object, or -1 if it does not exist. Uses a list request, because a failed HEAD request has
      * no error details.
      */
-    private long size(String key) throws IOException {
+    @Override
+    public long size(String name) throws IOException {
+        String key = prefix + name;
         return client
                 .call(
                         "list",
@@ -149,15 +144,25 @@ final class BucketStore implements BackupStore {
     }
 
     @Override
-    public void read(String name, OutputStream to) throws IOException {
-        long offset = 0;
-        byte[] part;
-        do {
-            long from = offset;
-            part = client.call("read", prefix + name, s3 -> readPart(s3, prefix + name, from));
-            to.write(part);
-            offset += part.length;
-        } while (part.length == PART_BYTES);
+    public InputStream newInputStream(String name) {
+        String key = prefix + name;
+        return new BlockInputStream() {
+            private ByteBuffer part = ByteBuffer.allocate(0);
+            private long nextOffset;
+            private boolean hasMoreParts = true;
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                if (!part.hasRemaining() && hasMoreParts) {
+                    part = ByteBuffer.wrap(client.call("read", key, s3 -> readPart(s3, key, nextOffset)));
+                    nextOffset += part.remaining();
+                    hasMoreParts = part.remaining() == PART_BYTES;
+                }
+                int count = Math.min(length, part.remaining());
+                part.get(into, offset, count);
+                return count == 0 && length > 0 ? -1 : count;
+            }
+        };
     }
 
     /** Returns the part at a byte offset, or an empty array at the end of the object. */
@@ -184,20 +189,6 @@ final class BucketStore implements BackupStore {
             return bytes;
         } catch (IOException e) {
             throw RetryableException.create("failed to download part of an object", e);
-        }
-    }
-
-    @Override
-    public void linkOrCopy(String name, Path at) throws IOException {
-        try (OutputStream out = Files.newOutputStream(at)) {
-            read(name, out);
-        } catch (Unavailable | NoSuchFileException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new IOException(
-                    "cannot download " + locate(name) + " to " + at + " (" + e.getMessage()
-                            + "); set --temp-folder to a directory with enough space for the whole backup",
-                    e);
         }
     }
 

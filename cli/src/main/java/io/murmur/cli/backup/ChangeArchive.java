@@ -177,6 +177,13 @@ public final class ChangeArchive {
                 && (first == 0
                         || all.get(first - 1).number() + 1 != all.get(first).number())) {
             faults.add(missingBefore(all.get(first)));
+        } else if (!replay.startsWithSnapshot()) {
+            // Only the name of the previous segment shows that the replay does not need it.
+            try {
+                store.authenticate(all.get(first - 1).file());
+            } catch (BackupStore.Modified e) {
+                faults.add(String.valueOf(e.getMessage()));
+            }
         }
         if (!faults.isEmpty()) {
             throw new IOException("nothing was restored: " + String.join(", ", faults) + "; choose an earlier time");

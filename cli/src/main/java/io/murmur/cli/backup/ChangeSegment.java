@@ -39,6 +39,8 @@ import org.jspecify.annotations.Nullable;
 public record ChangeSegment(
         ChangeArchive archive, long number, Instant savedAt, Instant completeUntil, boolean startsSnapshot) {
 
+    static final String SUFFIX = ".gz";
+
     private static final int FORMAT = 3;
 
     /** The first format with pages. It and its predecessor have the values of the {@link LegacyFormat}. */
@@ -97,11 +99,12 @@ public record ChangeSegment(
     String name() {
         return String.format(
                 Locale.ROOT,
-                "%012d-%d-%d%s.gz",
+                "%012d-%d-%d%s%s",
                 number,
                 savedAt.toEpochMilli(),
                 completeUntil.toEpochMilli(),
-                startsSnapshot ? "-all" : "");
+                startsSnapshot ? "-all" : "",
+                SUFFIX);
     }
 
     void write(Content content) throws IOException {
@@ -160,7 +163,7 @@ public record ChangeSegment(
                 }
                 return new Content(position, states, pages);
             }
-        } catch (BackupStore.Unavailable e) {
+        } catch (BackupStore.Unavailable | BackupStore.Modified e) {
             throw e;
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException(location() + " is damaged", e);

@@ -3,7 +3,7 @@ package io.murmur.cli.backup;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
 /** Stores backup files in a local directory. A file has the suffix {@code .part} until it is complete and synced. */
 final class FolderStore implements BackupStore {
 
-    private static final String PART = ".part";
+    static final String PART = ".part";
 
     /**
      * A partial file that is unmodified for this time is assumed to be left over from a crash, and is deleted. If its
@@ -68,18 +68,19 @@ final class FolderStore implements BackupStore {
         return sizes;
     }
 
-    /**
-     * Returns whether the file exists with the expected size and checksum, so that the next backup replaces a damaged
-     * file.
-     */
     @Override
-    public boolean has(String name, SavedFile file) throws IOException {
-        return file.matches(root.resolve(name));
+    public long size(String name) throws IOException {
+        return Files.isRegularFile(root.resolve(name)) ? Files.size(root.resolve(name)) : -1;
     }
 
     @Override
-    public void read(String name, OutputStream to) throws IOException {
-        Files.copy(root.resolve(name), to);
+    public boolean isLocal() {
+        return true;
+    }
+
+    @Override
+    public InputStream newInputStream(String name) throws IOException {
+        return Files.newInputStream(root.resolve(name));
     }
 
     @Override

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A new directory, which is deleted with its contents when it is closed or the JVM shuts down. */
+/** A new directory that only this user can read. It is deleted with its contents when it is closed or the JVM shuts down. */
 public final class TempFolder implements AutoCloseable {
 
     private final Path path;
@@ -15,8 +15,14 @@ public final class TempFolder implements AutoCloseable {
     public TempFolder(Path parent, String prefix) throws IOException {
         Path created = Files.createTempDirectory(parent, prefix);
         this.path = created;
-        this.onExit = new Thread(() -> Snapshots.deleteRecursively(created));
+        this.onExit = new Thread(() -> deleteWhileInUse(created));
         Runtime.getRuntime().addShutdownHook(onExit);
+    }
+
+    /** Renames the directory first, so that threads that still run during the shutdown cannot add files to it. */
+    private static void deleteWhileInUse(Path folder) {
+        Path renamed = folder.resolveSibling(folder.getFileName() + ".deleted");
+        Snapshots.deleteRecursively(folder.toFile().renameTo(renamed.toFile()) ? renamed : folder);
     }
 
     public Path path() {

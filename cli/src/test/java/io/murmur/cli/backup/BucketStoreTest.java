@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -41,8 +40,8 @@ class BucketStoreTest {
         }
 
         assertThat(Arrays.mismatch(store.read("tables/a"), bytes)).isEqualTo(-1);
-        assertThat(store.has("tables/a", new SavedFile("a", size, 0))).isTrue();
-        assertThat(store.has("tables/a", new SavedFile("a", size + 1, 0))).isFalse();
+        assertThat(store.size("tables/a")).isEqualTo(size);
+        assertThat(store.size("tables/")).isEqualTo(-1);
         assertThat(store.sizes("tables")).isEqualTo(Map.of("a", (long) size));
         store.delete(List.of("tables/a", "tables/never"));
         assertThat(store.sizes("tables")).isEmpty();
@@ -50,10 +49,10 @@ class BucketStoreTest {
 
     @Test
     void acceptsUpperCaseUrlScheme(TestBucket bucket) {
-        assertThatThrownBy(() -> BackupRepository.at(bucket.url("shop").replace("s3:", "S3:"))
+        assertThatThrownBy(() -> BackupRepository.at(bucket.url("shop").replace("s3:", "S3:"), null)
                         .read(null))
                 .hasMessage("there is no backup in " + bucket.url("shop/"));
-        assertThatThrownBy(() -> BackupRepository.at("HTTPS://host/shop"))
+        assertThatThrownBy(() -> BackupRepository.at("HTTPS://host/shop", null))
                 .hasMessageContaining("unsupported URL scheme");
     }
 
