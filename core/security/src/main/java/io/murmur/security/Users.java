@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed users file. Immutable. */
@@ -33,7 +34,10 @@ public final class Users {
                     .build())
             .build();
 
-    private static final Set<String> KEYS = Set.of("name", "password", "token", "rights");
+    private static final Set<String> KEYS = Set.of("name", "password", "token", "rights", "channels");
+
+    private static final Map<String, Permission> PERMISSIONS = Arrays.stream(Permission.values())
+            .collect(Collectors.toMap(permission -> permission.name().toLowerCase(Locale.ROOT), Function.identity()));
 
     private final Map<String, User> byName = new HashMap<>();
     private final Map<SecretHash, User> byToken = new HashMap<>();
@@ -108,7 +112,9 @@ public final class Users {
         } catch (JacksonException e) {
             // Omit the parser's message, which may quote a password hash.
             int line = e.getLocation() == null ? 0 : e.getLocation().getLineNr();
-            throw new IOException(file + " is not valid YAML, near line " + line, e);
+            throw new IOException(
+                    file + " is not valid YAML, near line " + line + "; put *, key rules and channel rules in quotes",
+                    e);
         } catch (IllegalArgumentException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         } catch (IOException e) {
@@ -135,12 +141,20 @@ public final class Users {
         try {
             entry.fieldNames().forEachRemaining(key -> {
                 if (!KEYS.contains(key)) {
-                    throw new IllegalArgumentException("'" + key + "' is not one of name, password, token, rights");
+                    throw new IllegalArgumentException(
+                            "'" + key + "' is not one of name, password, token, rights, channels");
                 }
             });
-            return new User(name, secret(entry), permissions(entry.path("rights")));
+            SecretHash secret = secret(entry);
+            JsonNode channels = entry.path("channels");
+            return user(
+                    name,
+                    secret,
+                    rights(entry.path("rights")),
+                    channels.isMissingNode() ? null : texts(channels, "'channels'", "[\"&shop.*\"]"));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("user '" + name + "': " + e.getMessage(), e);
+            String problem = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", "?");
+            throw new IllegalArgumentException("user '" + name + "': " + problem, e);
         }
     }
 
@@ -153,34 +167,69 @@ public final class Users {
         return password.isEmpty() ? SecretHash.OfToken.parse(token) : SecretHash.OfPassword.parse(password);
     }
 
-    private static Map<String, Set<Permission>> permissions(JsonNode node) {
-        Map<String, Set<Permission>> permissions = new HashMap<>();
+    private static Map<String, List<String>> rights(JsonNode node) {
         if (!node.isObject()) {
             throw new IllegalArgumentException(
                     "'rights' is required, for example { \"*\": [read], orders: [read, write] }");
         }
+        Map<String, List<String>> rights = new HashMap<>();
         for (Map.Entry<String, JsonNode> field : node.properties()) {
             String cache = field.getKey();
+            rights.put(cache, texts(field.getValue(), "the rights on '" + cache + "'", "[read, write]"));
+        }
+        return rights;
+    }
+
+    private static List<String> texts(JsonNode list, String subject, String example) {
+        if (!list.isArray()) {
+            throw new IllegalArgumentException(subject + " must be a list, such as " + example);
+        }
+        List<String> texts = new ArrayList<>();
+        list.forEach(element -> texts.add(element.asText("")));
+        return texts;
+    }
+
+    /**
+     * Creates a user from the parts of an entry.
+     *
+     * @param rights the names of permissions and the key rules, by cache name
+     * @param channels the channel rules, or null for the default: no channel if the user has key rules or may only
+     *     monitor, and otherwise all channels
+     * @throws IllegalArgumentException if a cache name, a permission or a rule is invalid
+     */
+    public static User user(
+            String name, SecretHash secret, Map<String, List<String>> rights, @Nullable List<String> channels) {
+        Map<String, Set<Permission>> permissions = new HashMap<>();
+        Map<String, List<KeyRule>> rules = new HashMap<>();
+        rights.forEach((cache, texts) -> {
             if (!cache.equals(User.ANY_CACHE) && !CacheSettings.isValidName(cache)) {
                 throw new IllegalArgumentException("invalid cache name '" + cache + "'");
             }
             Set<Permission> granted = EnumSet.noneOf(Permission.class);
-            if (!field.getValue().isArray()) {
-                throw new IllegalArgumentException(
-                        "the rights on '" + cache + "' must be a list, such as [read, write]");
+            for (String text : texts) {
+                Permission permission = PERMISSIONS.get(text);
+                if (permission != null) {
+                    granted.add(permission);
+                    continue;
+                }
+                KeyRule rule = KeyRule.parse(text);
+                rules.computeIfAbsent(cache, none -> new ArrayList<>()).add(rule);
+                if (rule.matchesAllKeys()) {
+                    granted.addAll(rule.permissions());
+                }
             }
-            field.getValue().forEach(permission -> granted.add(permission(permission.asText(""))));
             permissions.put(cache, granted);
-        }
-        return permissions;
-    }
-
-    private static Permission permission(String text) {
-        Function<Permission, String> named = permission -> permission.name().toLowerCase(Locale.ROOT);
-        return Arrays.stream(Permission.values())
-                .filter(permission -> named.apply(permission).equals(text))
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalArgumentException("'" + text + "' is not one of read, write, monitor, admin"));
+        });
+        boolean isMonitor = permissions.values().stream()
+                .flatMap(Set::stream)
+                .collect(Collectors.toSet())
+                .equals(Set.of(Permission.MONITOR));
+        ChannelRules defaultChannels = rules.isEmpty() && !isMonitor ? ChannelRules.ALL : ChannelRules.NONE;
+        return new User(
+                name,
+                secret,
+                permissions,
+                KeyRules.of(rules),
+                channels == null ? defaultChannels : ChannelRules.parse(channels));
     }
 }

@@ -7,7 +7,8 @@
  *       {@link io.murmur.security.SecuritySettings}, and {@link io.murmur.security.FileReloader} reloads them when they
  *       change.
  *   <li>{@link io.murmur.security.Users} is the parsed users file. Each {@link io.murmur.security.User} has a
- *       {@link io.murmur.security.SecretHash} and a set of {@link io.murmur.security.Permission}s for each cache.
+ *       {@link io.murmur.security.SecretHash}, a set of {@link io.murmur.security.Permission}s for each cache,
+ *       {@link io.murmur.security.KeyRules} and {@link io.murmur.security.ChannelRules}.
  *       {@link io.murmur.security.Authenticator} verifies credentials.
  *   <li>{@link io.murmur.security.ServerBootstraps} sets up a server socket. {@link io.murmur.security.TlsDetector}
  *       detects plain text on a TLS port, {@link io.murmur.security.Certificates} holds the key material, and

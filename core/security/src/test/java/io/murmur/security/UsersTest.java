@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +56,91 @@ class UsersTest {
         assertThat(users.ofToken("other")).isNull();
     }
 
+    private User user(String rest) throws IOException {
+        return named(users("- { name: a, token: " + TOKEN + ", " + rest + " }"), "a");
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "o: ['~a:*']                       | o     | a:1  | READ WRITE BOTH",
+                "o: ['~a:*']                       | o     | A:1  |",
+                "o: ['~a:*']                       | o     | ba:1 |",
+                "o: ['~a:*']                       | p     | a:1  |",
+                "o: ['~a:*']                       | o.db3 | a:1  | READ WRITE BOTH",
+                "o.db3: ['~a:*']                   | o     | a:1  |",
+                "o: ['%R~a:*']                     | o     | a:1  | READ",
+                "o: ['%w~a:*']                     | o     | a:1  | WRITE",
+                "o: ['%RW~*:[0-9]?é']              | o     | a:1xé | READ WRITE BOTH",
+                "o: ['%R~a:*', '%W~a:*']           | o     | a:1  | READ WRITE BOTH",
+                "o: ['%R~a:*', '%W~*:1']           | o     | a:1  | READ WRITE",
+                "o: [read, '%W~a:*']               | o     | a:1  | READ WRITE BOTH",
+                "o: [read, '%W~a:*']               | o     | b    | READ",
+                "'*': ['%R~a:*'], o: ['%W~a:*']    | o.db1 | a:1  | READ WRITE BOTH",
+                "'*': ['%R~a:*'], o: ['%W~a:*']    | p     | a:1  | READ",
+                "o: ['~a:*'], o.db1: ['~b:*']      | o.db1 | a:1  | READ WRITE BOTH",
+            })
+    void grantsPermissionsByKeyRule(String rights, String cache, String key, @Nullable String expected)
+            throws IOException {
+        User user = user("rights: { " + rights + " }");
+        List<String> granted = new ArrayList<>();
+        Stream.of(Permission.values())
+                .filter(permission -> user.hasPermission(permission, cache, bytes(key)))
+                .forEach(permission -> granted.add(permission.name()));
+        if (user.hasPermissions(List.of(Permission.READ, Permission.WRITE), cache, bytes(key))) {
+            granted.add("BOTH");
+        }
+
+        assertThat(String.join(" ", granted)).isEqualTo(Objects.requireNonNullElse(expected, ""));
+        assertThat(user.hasPermission(Permission.WRITE, cache)).isFalse();
+    }
+
+    @Test
+    void ruleForAllKeysGrantsTheWholeCache() throws IOException {
+        User user = user("rights: { o: ['%R~*'] }");
+
+        assertThat(user.hasPermission(Permission.READ, "o")).isTrue();
+        assertThat(user.hasPermissionOnSomeKeys(Permission.WRITE, "o")).isFalse();
+    }
+
+    @Test
+    void onlyKeyRulesAndMonitoringRemoveTheDefaultChannels() throws IOException {
+        assertThat(user("rights: {}").channels()).isEqualTo(ChannelRules.ALL);
+        assertThat(user("rights: { '*': [read, monitor] }").channels()).isEqualTo(ChannelRules.ALL);
+        assertThat(user("rights: { '*': [monitor] }").channels()).isEqualTo(ChannelRules.NONE);
+        assertThat(user("rights: { o: ['~a'] }").channels()).isEqualTo(ChannelRules.NONE);
+        assertThat(user("rights: { o: ['~a'] }, channels: ['&a', '&*']").channels())
+                .isEqualTo(ChannelRules.ALL);
+    }
+
+    @Test
+    void matchesChannelsByPatternAndPatternsLiterally() throws IOException {
+        ChannelRules channels = user("rights: {}, channels: ['&news.*']").channels();
+
+        assertThat(channels.allowsChannel(bytes("news.eu"))).isTrue();
+        assertThat(channels.allowsChannel(bytes("news"))).isFalse();
+        assertThat(channels.allowsPattern(bytes("news.*"))).isTrue();
+        assertThat(channels.allowsPattern(bytes("news.e*"))).isFalse();
+    }
+
+    @Test
+    void subscribersCannotForgeMessagesOfNodes() throws IOException {
+        User limited = user("rights: {}, channels: ['&_*', '&+*']");
+        User reader = user("rights: { '*': [read] }");
+
+        assertThat(limited.mayPublish(bytes("_mine"))).isTrue();
+        assertThat(limited.mayPublish(bytes("__keyevent@0__:expired"))).isFalse();
+        assertThat(reader.mayPublish(bytes("__keyevent@0__:expired"))).isTrue();
+        assertThat(reader.mayPublish(bytes("+switch-master"))).isFalse();
+        assertThat(user("rights: { '*': [admin] }").mayPublish(bytes("+switch-master")))
+                .isTrue();
+    }
+
     @Test
     void roundTripsPasswordHash() {
         SecretHash.OfPassword created = SecretHash.OfPassword.create("sécret", 1000);
@@ -80,6 +170,18 @@ class UsersTest {
                 "- { name: a, password: <P>, rights: { o: read } }             | the rights on 'o' must be a list",
                 "- { name: a, password: <P>, rights: { o: [reed] } }  | 'reed' is not one of read, write, monitor, admin",
                 "- { name: a, password: <P>, rights: { 'no no': [read] } }     | invalid cache name 'no no'",
+                "- { name: a, token: <T>, rights: { o: ['shop:*'] } }  | or a key rule in quotes",
+                "- { name: a, token: <T>, rights: { o: ['%X~a'] } }    | '%X~a' is not one of",
+                "- { name: a, token: <T>, rights: { o: ['%~a'] } }     | '%~a' is not one of",
+                "- { name: a, token: <T>, rights: { o: ['&a'] } }      | '&a' is not one of",
+                "- { name: a, token: <T>, rights: { o: ['~'] } }       | the rule '~' needs a pattern",
+                "- { name: a, token: <T>, rights: { o: ['~a ~b'] } }   | separate rules with commas",
+                "- { name: a, token: <T>, rights: { o: [\"a\\nb\"] } } | 'a?b' is not one of",
+                "- { name: a, token: <T>, rights: { o: [%R~a] } }      | channel rules in quotes",
+                "- { name: a, token: <T>, rights: {}, channels: '&a' } | 'channels' must be a list",
+                "- { name: a, token: <T>, rights: {}, channels: }      | 'channels' must be a list",
+                "- { name: a, token: <T>, rights: {}, channels: [a] }  | 'a' is not a channel rule",
+                "- { name: a, token: <T>, rights: {}, channels: [&a ] } | write it in quotes",
                 "- { name: a, pasword: P, rights: {} }                       | 'pasword' is not one of",
                 "- { name: a, token: <T>, rights: {} } - oops                  | not valid YAML",
             })
