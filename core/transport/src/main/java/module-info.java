@@ -7,6 +7,7 @@ module io.murmur.transport {
     requires transitive io.netty.handler;
     requires transitive io.netty.transport;
     requires io.netty.transport.classes.epoll;
+    requires org.slf4j;
     requires static org.jspecify;
 
     exports io.murmur.transport;

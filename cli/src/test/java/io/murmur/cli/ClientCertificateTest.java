@@ -97,8 +97,8 @@ class ClientCertificateTest {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
         Path ca = files.file("ca.pem");
-        SecuritySettings settings =
-                new SecuritySettings(files.file("a.pem"), files.file("a.key"), ca, ca, files.file("users.yaml"), true);
+        SecuritySettings settings = new SecuritySettings(
+                files.file("a.pem"), files.file("a.key"), ca, ca, files.file("users.yaml"), true, false);
 
         assertThatThrownBy(() -> Security.open(settings, "a", new SystemClock()))
                 .hasMessageContaining("separate CAs");

@@ -357,7 +357,9 @@ public interface MurmurClient extends AutoCloseable {
         Builder tls();
 
         /**
-         * Enables TLS with host name verification, trusting only the given certificate authorities.
+         * Enables TLS with host name verification, trusting only the given certificate authorities. The client reloads
+         * the file within seconds if it changes, and then replaces the connections that a removed authority has
+         * authenticated. If the changed file is invalid, the client logs an error and keeps the previous authorities.
          *
          * @param trust a PEM file of CA certificates
          * @throws IllegalArgumentException if the file cannot be read or contains no certificate
@@ -375,8 +377,7 @@ public interface MurmurClient extends AutoCloseable {
         Builder tls(SSLContext context);
 
         /**
-         * Authenticates with a user name and a password. Without {@link #tls(Path)}, the password is sent in plain
-         * text.
+         * Authenticates with a user name and a password. Requires {@linkplain #tls(Path) TLS}.
          *
          * @param user a user from the nodes' users file, 1 to 64 bytes in UTF-8
          * @param password 1 to 512 bytes in UTF-8
@@ -385,13 +386,13 @@ public interface MurmurClient extends AutoCloseable {
         Builder credentials(String user, String password);
 
         /**
-         * Asks a provider for the credentials of each new connection. Replaces earlier credentials or a token. Without
-         * TLS, secrets are sent in plain text.
+         * Asks a provider for the credentials of each new connection. Replaces earlier credentials or a token. Requires
+         * {@linkplain #tls(Path) TLS}.
          */
         Builder credentials(CredentialsProvider provider);
 
         /**
-         * Authenticates with a token. Without {@link #tls(Path)}, the token is sent in plain text.
+         * Authenticates with a token. Requires {@linkplain #tls(Path) TLS}.
          *
          * @param token 1 to 512 bytes in UTF-8
          * @throws IllegalArgumentException if the length is out of range
@@ -412,7 +413,7 @@ public interface MurmurClient extends AutoCloseable {
          *
          * @throws ConnectionException if no seed responds in time; the message gives the reason for each seed
          * @throws AuthenticationException if the credentials are missing or rejected
-         * @throws IllegalArgumentException if no seed was added
+         * @throws IllegalArgumentException if no seed was added, or there are credentials but no TLS
          */
         MurmurClient build();
     }

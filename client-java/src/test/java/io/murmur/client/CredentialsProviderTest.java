@@ -3,6 +3,7 @@ package io.murmur.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.client.internal.DefaultClientBuilder;
 import io.murmur.protocol.Handshake.Hello;
 import io.murmur.protocol.WireCredentials.Token;
 import java.io.IOException;
@@ -58,7 +59,8 @@ class CredentialsProviderTest {
             }
             throw new IOException("the vault is sealed");
         };
-        try (MurmurClient client = MurmurClient.builder()
+        try (MurmurClient client = new DefaultClientBuilder()
+                .allowPlaintextCredentials()
                 .seed(cluster.node(1).address())
                 .credentials(provider)
                 .requestTimeout(Duration.ofMillis(20))

@@ -66,6 +66,7 @@ public final class FakeCluster implements AutoCloseable {
     /** Returns a client that is connected to all nodes. Its long attempt timeout prevents retries on a busy machine. */
     public DefaultMurmurClient client(UnaryOperator<DefaultClientBuilder> customizer) {
         DefaultClientBuilder builder = new DefaultClientBuilder()
+                .allowPlaintextCredentials()
                 .requestTimeout(Duration.ofSeconds(10))
                 .startTimeout(TIMEOUT)
                 .minAttemptTimeout(TIMEOUT);

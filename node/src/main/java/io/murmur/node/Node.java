@@ -560,7 +560,7 @@ public final class Node implements NodeView, AutoCloseable {
                 null,
                 server::checkHandshake,
                 bootstrap,
-                security == null ? null : security::newPeerTlsHandler,
+                security == null ? null : security.peerTls(),
                 clock,
                 PeerMessageCodec::new,
                 WireWriter.zeroCopy());

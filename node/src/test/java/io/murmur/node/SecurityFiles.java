@@ -63,7 +63,7 @@ public final class SecurityFiles {
         ca.issue("a");
         return Security.open(
                 new SecuritySettings(
-                        file("a.pem"), file("a.key"), file("ca.pem"), file("ca.pem"), file("users.yaml"), false),
+                        file("a.pem"), file("a.key"), file("ca.pem"), file("ca.pem"), file("users.yaml"), false, false),
                 "a",
                 new SystemClock());
     }

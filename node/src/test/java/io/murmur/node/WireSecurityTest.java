@@ -225,12 +225,16 @@ public class WireSecurityTest {
 
     @Test
     void rejectsPlaintextClientWithExplanation() {
-        awaitRejection(
-                "this port requires TLS",
-                () -> MurmurClient.builder()
-                        .seed("127.0.0.1:" + cluster.port("a"))
-                        .credentials("alice", "alicealice"));
+        awaitRejection("this port requires TLS", () -> MurmurClient.builder().seed("127.0.0.1:" + cluster.port("a")));
         log.await("rejected 127.0.0.1", "this port requires TLS");
+    }
+
+    @Test
+    void clientNeverSendsCredentialsWithoutTls() {
+        assertThatThrownBy(() -> client(b -> b.credentials("alice", "alicealice")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("requires TLS");
+        assertThatThrownBy(() -> client(b -> b.token(SecurityFiles.TOKEN))).hasMessageContaining("requires TLS");
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,9 @@ final class AdminHttpClient {
     /** Authorization headers built from the token files of local nodes, keyed by node address. */
     private final Map<String, String> localTokens = new ConcurrentHashMap<>();
 
+    /** The addresses of nodes that are known to have no TLS yet. */
+    private final Set<String> plaintextNodes = ConcurrentHashMap.newKeySet();
+
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
@@ -60,6 +64,19 @@ final class AdminHttpClient {
 
     @Mixin
     private LoginOptions login = new LoginOptions();
+
+    /** Sets whether to contact a node without TLS, despite {@code --tls-trust}. It is then sent no password. */
+    void setPlaintext(String nodeAddress, boolean isPlaintext) {
+        if (isPlaintext) {
+            plaintextNodes.add(nodeAddress);
+        } else {
+            plaintextNodes.remove(nodeAddress);
+        }
+    }
+
+    private boolean usesTls(String nodeAddress) {
+        return login.trust() != null && !plaintextNodes.contains(nodeAddress);
+    }
 
     ClusterStatus cluster() throws IOException, InterruptedException {
         return cluster(address);
@@ -240,7 +257,7 @@ final class AdminHttpClient {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri(from, path)).GET().timeout(timeout);
         // Without TLS, reads need no authentication.
-        String authorization = login.trust() == null ? null : authorization();
+        String authorization = usesTls(from) ? authorization(from) : null;
         if (authorization != null) {
             request.header("Authorization", authorization);
         }
@@ -251,12 +268,12 @@ final class AdminHttpClient {
      * Returns the Authorization header for the configured token or, failing that, user; null if neither is set. Never
      * sends a password without TLS.
      */
-    private @Nullable String authorization() throws IOException {
+    private @Nullable String authorization(String nodeAddress) throws IOException {
         String given = token.configured();
         if (given != null) {
             return "Bearer " + given;
         }
-        WireCredentials.Password user = login.trust() == null ? null : login.login();
+        WireCredentials.Password user = usesTls(nodeAddress) ? login.login() : null;
         if (user == null) {
             return null;
         }
@@ -295,7 +312,7 @@ final class AdminHttpClient {
      * machine.
      */
     private String authorizationOf(String nodeAddress) throws IOException, InterruptedException {
-        String given = authorization();
+        String given = authorization(nodeAddress);
         if (given != null) {
             return given;
         }
@@ -347,14 +364,14 @@ final class AdminHttpClient {
         }
     }
 
-    private String scheme() {
-        return login.trust() == null ? "http://" : "https://";
+    private String scheme(String nodeAddress) {
+        return usesTls(nodeAddress) ? "https://" : "http://";
     }
 
     private URI uri(String nodeAddress, String path) throws IOException {
         String error = "--http must be HOST:PORT, such as 127.0.0.1:8101, not '" + nodeAddress + "'";
         try {
-            URI uri = new URI(scheme() + nodeAddress + path);
+            URI uri = new URI(scheme(nodeAddress) + nodeAddress + path);
             if (uri.getHost() == null
                     || uri.getPort() <= 0
                     || uri.getPort() > 65_535
@@ -404,7 +421,7 @@ final class AdminHttpClient {
             return http().send(request.build(), body);
         } catch (IOException e) {
             throw new IOException(
-                    "no response from " + scheme() + from + ": " + reason(e)
+                    "no response from " + scheme(from) + from + ": " + reason(e)
                             + "; specify a node's HTTP port with --http",
                     e);
         }
@@ -416,7 +433,7 @@ final class AdminHttpClient {
         try {
             body = JSON.readTree(response.body());
         } catch (JsonProcessingException e) {
-            throw new IOException(scheme() + from + " is not a Murmur node: the response is not JSON", e);
+            throw new IOException(scheme(from) + from + " is not a Murmur node: the response is not JSON", e);
         }
         if (response.statusCode() >= 300) {
             throw new Refused(

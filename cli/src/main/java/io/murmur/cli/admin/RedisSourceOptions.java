@@ -6,8 +6,7 @@ import io.murmur.migration.SourceUrl;
 import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.security.PrivateKeys;
-import io.murmur.transport.Pem;
-import io.murmur.transport.Tls;
+import io.murmur.transport.ReloadingSslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
@@ -93,11 +92,10 @@ final class RedisSourceOptions {
             if (certificate == null || key == null) {
                 throw new IOException("a client certificate needs both --source-tls-cert and --source-tls-key");
             }
-            Tls.Identity identity = new Tls.Identity(PrivateKeys.read(key), Pem.certificates(certificate));
-            return Tls.context(trust == null ? null : Pem.certificates(trust), identity);
+            return ReloadingSslContext.of(trust, certificate, key, PrivateKeys::read);
         }
         try {
-            return trust == null ? SSLContext.getDefault() : Tls.context(Pem.certificates(trust));
+            return trust == null ? SSLContext.getDefault() : ReloadingSslContext.of(trust);
         } catch (NoSuchAlgorithmException e) {
             throw new IOException("cannot use the JDK's CA certificates; pass --source-tls-trust", e);
         }

@@ -127,6 +127,7 @@ public final class RolloutCommand extends Subcommand {
                 .asText(revision)
                 .equals(revision);
         Phase phase = phase(pod, container);
+        nodes.setPlaintext(address(name), isProbedInPlaintext(pod));
         ClusterStatus view = null;
         String stopProblem = "it does not respond";
         if (phase == Phase.READY || phase == Phase.UNREADY) {
@@ -142,6 +143,17 @@ public final class RolloutCommand extends Subcommand {
             }
         }
         return new Pod(name, pod.at("/metadata/uid").asText(), phase, isOutdated, isNew, view, stopProblem);
+    }
+
+    /**
+     * Returns whether a pod serves plain HTTP, as outdated ones do while security is being turned on. The answer comes
+     * from Kubernetes, so an attacker in the network cannot force plaintext.
+     */
+    static boolean isProbedInPlaintext(JsonNode pod) {
+        return find(pod.at("/spec/containers"), "name", "murmur")
+                .at("/readinessProbe/httpGet/scheme")
+                .asText()
+                .equals("HTTP");
     }
 
     private static Phase phase(JsonNode pod, JsonNode container) {

@@ -2,8 +2,7 @@ package io.murmur.cli.common;
 
 import io.murmur.protocol.WireCredentials;
 import io.murmur.security.PrivateKeys;
-import io.murmur.transport.Pem;
-import io.murmur.transport.Tls;
+import io.murmur.transport.ReloadingSslContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,20 +46,19 @@ public final class LoginOptions {
     }
 
     /**
-     * Returns the TLS context, or null to connect without TLS.
+     * Returns a TLS context that reloads its files, or null to connect without TLS.
      *
      * @throws IOException if a file is unusable or the options are incomplete
      */
     public @Nullable SSLContext tls() throws IOException {
         Path authorities = trust();
         if (certificate == null && key == null) {
-            return authorities == null ? null : Tls.context(Pem.certificates(authorities));
+            return authorities == null ? null : ReloadingSslContext.of(authorities);
         }
         if (certificate == null || key == null || authorities == null) {
             throw new IOException("a client certificate needs all of --tls-cert, --tls-key and --tls-trust");
         }
-        return Tls.context(
-                Pem.certificates(authorities), new Tls.Identity(PrivateKeys.read(key), Pem.certificates(certificate)));
+        return ReloadingSslContext.of(authorities, certificate, key, PrivateKeys::read);
     }
 
     /**

@@ -19,9 +19,8 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
-import io.murmur.transport.ClientTlsFactory;
 import io.murmur.transport.ConnectionSettings;
-import io.murmur.transport.Pem;
+import io.murmur.transport.ReloadingSslContext;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Tls;
 import io.netty.bootstrap.Bootstrap;
@@ -58,7 +57,8 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     private Consistency serialLevel = Consistency.SERIAL;
     private @Nullable CredentialsProvider credentials;
     private @Nullable EventLoopGroup sharedGroup;
-    private @Nullable ClientTlsFactory tls;
+    private @Nullable SSLContext tls;
+    private boolean allowsPlaintextCredentials;
     private @Nullable RequestObserver observer;
 
     @Override
@@ -181,7 +181,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     public DefaultClientBuilder tls(Path trust) {
         Objects.requireNonNull(trust, "trust");
         try {
-            return tls(Tls.context(Pem.certificates(trust)));
+            return tls(ReloadingSslContext.of(trust));
         } catch (IOException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
@@ -191,7 +191,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     public DefaultClientBuilder tls(SSLContext context) {
         // Reports an uninitialized context here instead of on the event loop.
         Objects.requireNonNull(context, "context").createSSLEngine();
-        tls = Tls.clientFactory(context);
+        tls = context;
         return this;
     }
 
@@ -213,6 +213,12 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
         return credentials(() -> fixed);
     }
 
+    /** Lets tests log in to fake nodes, which have no TLS. */
+    public DefaultClientBuilder allowPlaintextCredentials() {
+        allowsPlaintextCredentials = true;
+        return this;
+    }
+
     @Override
     public DefaultClientBuilder eventLoopGroup(EventLoopGroup group) {
         sharedGroup = Objects.requireNonNull(group, "group");
@@ -223,6 +229,10 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
     public DefaultMurmurClient build() {
         if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no seed is configured; add at least one, as host:port");
+        }
+        if (credentials != null && tls == null && !allowsPlaintextCredentials) {
+            throw new IllegalArgumentException(
+                    "a password or token requires TLS; enable TLS, or omit the credentials if security is off");
         }
         Handshake.Hello hello = new Handshake.Hello(ClusterVersion.CLIENT_PROTOCOLS, "", null, clientName);
         ClientLoop loop = sharedGroup == null ? ClientLoop.create() : ClientLoop.of(sharedGroup);
@@ -236,7 +246,7 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
                 provider == null ? null : () -> DefaultCredentials.fetch(provider),
                 welcome -> null,
                 bootstrap,
-                tls,
+                tls == null ? null : Tls.clientFactory(tls),
                 clock,
                 MessageCodec::forClient,
                 WireWriter.zeroCopy());

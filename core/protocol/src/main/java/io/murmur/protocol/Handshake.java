@@ -107,6 +107,8 @@ public sealed interface Handshake extends Message {
      * Asks a client to send no more requests because the node is stopping. The node completes the requests already
      * sent, and the client disconnects after the last reply. If the node disconnected first, the outcome of in-flight
      * requests would be unknown.
+     *
+     * <p>A node sends it as the last message on a connection that it has replaced. The receiver then disconnects.
      */
     record GoAway() implements Handshake {}
 }

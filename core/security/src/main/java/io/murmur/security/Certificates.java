@@ -1,7 +1,9 @@
 package io.murmur.security;
 
+import io.murmur.transport.FileReloader;
 import io.murmur.transport.Pem;
 import io.murmur.transport.Tls;
+import io.murmur.transport.Trust;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -17,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.X509TrustManager;
 
 /**
  * A node's validated certificates and TLS contexts. Immutable; {@link FileReloader} loads a new instance when the files
@@ -27,22 +28,20 @@ import javax.net.ssl.X509TrustManager;
  * @param serverContext the context for the cluster and Redis ports; a client certificate must be valid if presented
  * @param httpContext the context for the HTTP port, which never requires a certificate, because health probes have none
  * @param clientContext the context for outbound connections to other nodes
- * @param peerTrustManager verifies that a certificate belongs to a cluster node
+ * @param inbound the CAs of all clients and nodes
+ * @param inboundPeers the CAs of nodes
+ * @param outbound the CAs of nodes, and this node's certificate
  */
 record Certificates(
         X509Certificate certificate,
         SslContext serverContext,
         SslContext httpContext,
         SslContext clientContext,
-        X509TrustManager peerTrustManager) {
+        Trust inbound,
+        Trust inboundPeers,
+        Trust outbound) {
 
     private static final byte[] PROBE = {1, 2, 3, 4};
-
-    /**
-     * The {@code authType} for JDK trust managers that accepts any signing key. Only up to TLS 1.2 does the cipher
-     * suite determine it.
-     */
-    static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
     /**
      * Loads and validates the certificate, key and trust files.
@@ -66,12 +65,12 @@ record Certificates(
         }
         List<X509Certificate> trusted = Pem.certificates(files.trust());
         List<X509Certificate> peerAuthorities = Pem.certificates(files.peerTrust());
-        X509TrustManager peerTrustManager = Tls.trustManager(peerAuthorities);
+        Trust peers = Trust.of(peerAuthorities, null);
         try {
             // Validate the chain as peers will, in both the server and the client role.
             X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
-            peerTrustManager.checkServerTrusted(presented, ANY_KEY_EXCHANGE);
-            peerTrustManager.checkClientTrusted(presented, ANY_KEY_EXCHANGE);
+            peers.manager().checkServerTrusted(presented, Trust.ANY_KEY_EXCHANGE);
+            peers.manager().checkClientTrusted(presented, Trust.ANY_KEY_EXCHANGE);
         } catch (CertificateException e) {
             throw new IOException(
                     files.certificate() + " (tls.certificate) would be rejected by the other nodes, which trust "
@@ -96,7 +95,9 @@ record Certificates(
                             : optional,
                     optional,
                     Tls.clientContext(peerAuthorities, identity),
-                    peerTrustManager);
+                    Trust.of(accepted, null),
+                    peers,
+                    Trust.of(peerAuthorities, identity));
         } catch (SSLException e) {
             throw new IOException("TLS cannot be set up with " + files.certificate() + ": " + e.getMessage(), e);
         }

@@ -1,22 +1,26 @@
 package io.murmur.security;
 
 import io.murmur.model.Clock;
+import io.murmur.transport.ClientTlsFactory;
+import io.murmur.transport.FileReloader;
+import io.murmur.transport.Trust;
+import io.murmur.transport.TrustMonitor;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,12 +35,14 @@ public final class Security implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Security.class);
     private static final long POLL_SECONDS = 3;
     private static final long WARN_DAYS = 14;
+    private static final int MAX_LOGGED_CLIENTS = 10;
 
     private final SecuritySettings files;
     private final Clock clock;
     private final FileReloader<Certificates> certificates;
     private final FileReloader<Users> users;
     private final Authenticator authenticator;
+    private final InsecureClients insecureClients;
     private final TlsHandshakeExecutor inboundHandshakes;
     private final TlsHandshakeExecutor httpHandshakes;
     private final TlsHandshakeExecutor peerHandshakes;
@@ -53,6 +59,7 @@ public final class Security implements AutoCloseable {
                 () -> Certificates.load(files, now()));
         this.users = new FileReloader<>("users", List.of(files.users()), () -> Users.read(files.users()));
         this.authenticator = new Authenticator(users::current, clock::monotonicNanos, name + "-passwords");
+        this.insecureClients = new InsecureClients(clock::monotonicNanos);
         this.inboundHandshakes = new TlsHandshakeExecutor(name + "-handshakes");
         this.httpHandshakes = new TlsHandshakeExecutor(name + "-http-handshakes");
         this.peerHandshakes = new TlsHandshakeExecutor(name + "-peer-handshakes");
@@ -68,7 +75,8 @@ public final class Security implements AutoCloseable {
     public static Security open(SecuritySettings files, String name, Clock clock) throws IOException {
         Security security = new Security(files, name, clock);
         LOG.info(
-                "security is on: {} users, a certificate that is valid until {}",
+                "security is {}: {} users, a certificate that is valid until {}",
+                files.isOptional() ? "optional" : "on",
                 security.users().count(),
                 security.certificates.current().certificate().getNotAfter().toInstant());
         security.warnOfExpiry();
@@ -87,6 +95,22 @@ public final class Security implements AutoCloseable {
     public void start(Runnable onUsersChanged) {
         usersChanged = onUsersChanged;
         poller.scheduleWithFixedDelay(this::reloadChangedFiles, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+        if (isOptional()) {
+            poller.scheduleWithFixedDelay(
+                    this::warnOfOptional, 0, InsecureClients.RETENTION_NANOS, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void warnOfOptional() {
+        List<InsecureClients.Entry> clients = insecureClients.list();
+        LOG.warn(
+                "security is optional, so anyone who can reach this node can read and write all data; set 'security: on'"
+                        + " once 'murmur status --security' allows it; without TLS or login in the last minute: {} {}",
+                clients.size(),
+                clients.stream()
+                        .limit(MAX_LOGGED_CLIENTS)
+                        .map(InsecureClients.Entry::client)
+                        .toList());
     }
 
     /** Checks the certificate and users files for changes once, without waiting for the next periodic check. */
@@ -124,9 +148,52 @@ public final class Security implements AutoCloseable {
         lastDaysLeft = days;
     }
 
-    /** Returns the first pipeline handler for an inbound connection. It uses the current certificates. */
+    /**
+     * Returns whether plaintext connections and anonymous clients are accepted too, with the access that they would
+     * have if security were off.
+     */
+    public boolean isOptional() {
+        return files.isOptional();
+    }
+
+    /** Returns whether clients must log in. {@code security} is null if security is off. */
+    public static boolean requiresLogin(@Nullable Security security) {
+        return security != null && !security.isOptional();
+    }
+
+    /** Returns the record of the connections that are accepted only because security is optional. */
+    public InsecureClients insecureClients() {
+        return insecureClients;
+    }
+
+    /** Returns this node's current certificate. */
+    public X509Certificate certificate() {
+        return certificates.current().certificate();
+    }
+
+    /** Returns the CAs in {@code tls.trust} and {@code tls.peer-trust}. */
+    public Set<X509Certificate> authorities() {
+        return certificates.current().inbound().authorities();
+    }
+
+    /**
+     * Returns the first pipeline handler for an inbound connection. It uses the current certificates, and starts a
+     * {@link TrustMonitor}.
+     */
     public TlsDetector newTlsDetector() {
-        return new TlsDetector(() -> certificates.current().serverContext(), inboundHandshakes);
+        return new TlsDetector(
+                channel -> {
+                    Certificates used = certificates.current();
+                    SslHandler tls =
+                            used.serverContext().newHandler(channel.alloc(), inboundHandshakes.forChannel(channel));
+                    monitor(channel, tls, used, Certificates::inbound);
+                    return tls;
+                },
+                isOptional());
+    }
+
+    private void monitor(Channel channel, SslHandler tls, Certificates used, Function<Certificates, Trust> trust) {
+        TrustMonitor.start(channel, tls, trust.apply(used), () -> trust.apply(certificates.current()));
     }
 
     /**
@@ -134,18 +201,34 @@ public final class Security implements AutoCloseable {
      * the other ports cannot delay each other.
      */
     public TlsDetector newHttpTlsDetector() {
-        return new TlsDetector(() -> certificates.current().httpContext(), httpHandshakes);
+        return new TlsDetector(
+                channel -> certificates
+                        .current()
+                        .httpContext()
+                        .newHandler(channel.alloc(), httpHandshakes.forChannel(channel)),
+                isOptional());
     }
 
     /**
-     * Returns the TLS handler for an outbound connection to another node. It uses the current certificates, and a
+     * Returns the TLS handlers for outbound connections to other nodes. They use the current certificates, and a
      * handshake thread that inbound connections cannot delay.
      */
-    public SslHandler newPeerTlsHandler(Channel channel, String host, int port) {
-        return certificates
-                .current()
-                .clientContext()
-                .newHandler(channel.alloc(), host, port, peerHandshakes.forChannel(channel));
+    public ClientTlsFactory peerTls() {
+        return new ClientTlsFactory() {
+            @Override
+            public SslHandler handler(Channel channel, String host, int port) {
+                Certificates used = certificates.current();
+                SslHandler tls = used.clientContext()
+                        .newHandler(channel.alloc(), host, port, peerHandshakes.forChannel(channel));
+                monitor(channel, tls, used, Certificates::outbound);
+                return tls;
+            }
+
+            @Override
+            public boolean allowsPlaintext() {
+                return isOptional();
+            }
+        };
     }
 
     /** Returns the current users and their permissions. */
@@ -181,18 +264,18 @@ public final class Security implements AutoCloseable {
     }
 
     /**
-     * Verifies that the remote side presented a cluster node's certificate. Returns null if so, or else the reason for
-     * rejecting it.
+     * Verifies that the remote side of an inbound connection has presented a cluster node's certificate, and monitors
+     * that its CA stays in {@code tls.peer-trust}. Returns null if it is accepted, or else the reason for rejecting it.
      */
-    public @Nullable String peerRejectionReason(Channel channel) {
+    public @Nullable String authenticatePeer(Channel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
-            return "nodes must connect with TLS";
+            return isOptional() ? null : "nodes must connect with TLS";
         }
         try {
-            Certificate[] presented = tls.engine().getSession().getPeerCertificates();
-            X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
-            certificates.current().peerTrustManager().checkClientTrusted(chain, Certificates.ANY_KEY_EXCHANGE);
+            Certificates used = certificates.current();
+            used.inboundPeers().verify(tls.engine());
+            monitor(channel, tls, used, Certificates::inboundPeers);
             return null;
         } catch (SSLPeerUnverifiedException e) {
             return "nodes need a certificate from a CA in 'tls.peer-trust', but none was presented";

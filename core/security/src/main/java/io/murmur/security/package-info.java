@@ -4,7 +4,7 @@
  *
  * <ul>
  *   <li>{@link io.murmur.security.Security} is the entry point. It loads the files named in
- *       {@link io.murmur.security.SecuritySettings}, and {@link io.murmur.security.FileReloader} reloads them when they
+ *       {@link io.murmur.security.SecuritySettings}, and {@link io.murmur.transport.FileReloader} reloads them when they
  *       change.
  *   <li>{@link io.murmur.security.Users} is the parsed users file. Each {@link io.murmur.security.User} has a
  *       {@link io.murmur.security.SecretHash}, a set of {@link io.murmur.security.Permission}s for each cache,
@@ -13,6 +13,7 @@
  *   <li>{@link io.murmur.security.ServerBootstraps} sets up a server socket. {@link io.murmur.security.TlsDetector}
  *       detects plain text on a TLS port, {@link io.murmur.security.Certificates} holds the key material, and
  *       {@link io.murmur.security.TlsHandshakeExecutor} bounds the CPU time spent on TLS handshakes.
+ *   <li>{@link io.murmur.security.InsecureClients} lists the clients without TLS or login while security is optional.
  *   <li>{@link io.murmur.security.RejectionLog} logs rejected connections at a limited rate.
  * </ul>
  */

@@ -14,4 +14,9 @@ public interface ClientTlsFactory {
      * @param port the remote port, for logging
      */
     SslHandler handler(Channel channel, String host, int port);
+
+    /** Returns whether to connect in plaintext if TLS fails. Connections with credentials never do so. */
+    default boolean allowsPlaintext() {
+        return false;
+    }
 }

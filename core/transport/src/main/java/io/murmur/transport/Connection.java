@@ -16,6 +16,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,7 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An outbound connection from a client or node to a node. It performs the handshake, and reconnects with exponential
- * backoff and jitter. Confined to its event loop, except for {@link #isReady} and {@link #lastReason}.
+ * backoff and jitter.
+ *
+ * <p>A working socket is replaced if {@link TrustMonitor} finds its certificates outdated, or if it has fallen back to
+ * plaintext. It stays in use until its successor is ready, so the connection remains ready throughout.
+ *
+ * <p>Confined to its event loop, except for {@link #isReady} and {@link #lastReason}.
  */
 public final class Connection {
 
@@ -41,6 +47,19 @@ public final class Connection {
 
     /** The backoff after an authentication failure, which an early retry is unlikely to fix. */
     private static final long AUTH_FAILURE_BACKOFF_MILLIS = 5_000;
+
+    /** How often a connection that has fallen back to plaintext tries TLS again. */
+    private static final long TLS_RETRY_MILLIS = 10_000;
+
+    /** The maximum time for which a new socket waits until the remote node has read all of the previous one. */
+    private static final long MAX_HANDOVER_MILLIS = 500;
+
+    private static final long HANDOVER_POLL_MILLIS = 5;
+
+    /** Separates the write numbers of successive sockets; see {@link #lastWrite}. */
+    private static final long WRITES_PER_SOCKET = 1L << 40;
+
+    private static final Runnable NOTHING = () -> {};
 
     /** The machine-readable reason why a connection is not ready. */
     public enum FailureKind {
@@ -62,8 +81,11 @@ public final class Connection {
 
     /** Receives a connection's state changes and messages. */
     public interface Listener {
-        /** Called when the handshake has succeeded and messages can be sent. */
+        /** Called when the handshake has succeeded and messages can be sent, and again if the socket is replaced. */
         void onReady(Handshake.Welcome welcome);
+
+        /** Called when an attempt to replace the socket has failed. The connection stays ready, and tries again. */
+        default void onReplacementFailed(String reason) {}
 
         /**
          * Called when the connection breaks, is rejected or cannot be established. It reconnects unless it was closed
@@ -93,15 +115,24 @@ public final class Connection {
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
     /** Cancels the current step towards a connection: the backoff, the preparation or the TCP handshake. */
-    private Runnable cancelConnecting = () -> {};
+    private Runnable cancelConnecting = NOTHING;
 
-    /** The credentials for the current connection attempt. */
-    private @Nullable WireCredentials credentials;
-
+    /** Whether an attempt is between its preparation and the end of its handshake. */
     private boolean isConnecting;
+
     private long connectStartNanos;
+
+    /** The socket that has completed its handshake most recently, or null if it has closed. */
     private @Nullable Channel channel;
+
     private @Nullable Outbox outbox;
+
+    /** The offset of the current socket's write numbers. */
+    private long firstWrite;
+
+    /** Why the current socket has fallen back to plaintext, or null if it has not. */
+    private @Nullable String plaintextReason;
+
     private volatile boolean ready;
     private volatile String lastReason = "not connected yet";
     private volatile FailureKind failureKind = FailureKind.TRANSIENT;
@@ -125,19 +156,7 @@ public final class Connection {
         this.codec = settings.codec().apply(settings.clock());
         this.maxWaitingBytes = maxWaitingBytes;
         this.listener = listener;
-        this.bootstrap = settings.bootstrap().clone().group(loop).handler(new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel fresh) {
-                Transport.enableDeadPeerDetection(fresh);
-                ClientTlsFactory tls = settings.tls();
-                if (tls != null) {
-                    fresh.pipeline().addLast(tls.handler(fresh, bareHost(), port));
-                }
-                fresh.pipeline()
-                        .addLast(new FrameDecoder(codec, codec.maxBodyBytes()))
-                        .addLast(new Inbound());
-            }
-        });
+        this.bootstrap = settings.bootstrap().clone().group(loop);
     }
 
     /** Returns the host as it appears in a certificate, without the brackets of an IPv6 address. */
@@ -171,15 +190,27 @@ public final class Connection {
         return failureKind;
     }
 
+    /** Returns why TLS has failed if the connection has fallen back to plaintext, otherwise null. */
+    public @Nullable String plaintextReason() {
+        return plaintextReason;
+    }
+
     /** Starts connecting, unless the connection is already established, connecting or closed. */
     public void connect() {
-        if (closed || isConnecting || channel != null) {
+        if (channel == null) {
+            startAttempt();
+        }
+    }
+
+    private void startAttempt() {
+        if (closed || isConnecting) {
             return;
         }
+        cancelConnecting.run();
         isConnecting = true;
         connectStartNanos = System.nanoTime();
         if (settings.credentials() == null && (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host))) {
-            open(new InetSocketAddress(host, port), null);
+            new Socket(new InetSocketAddress(host, port), null, null).open();
         } else {
             Thread preparing = new Thread(this::prepare, "connect " + address);
             preparing.setDaemon(true);
@@ -192,15 +223,15 @@ public final class Connection {
     private void prepare() {
         InetSocketAddress found = new InetSocketAddress(host, port);
         if (found.isUnresolved()) {
-            resume(() -> onDisconnected("unknown host " + host, FailureKind.TRANSIENT));
+            resume(() -> onAttemptFailed("unknown host " + host, FailureKind.TRANSIENT));
             return;
         }
         try {
             Callable<WireCredentials> provider = settings.credentials();
             WireCredentials fetched = provider == null ? null : provider.call();
-            resume(() -> open(found, fetched));
+            resume(() -> new Socket(found, fetched, null).open());
         } catch (Exception | Error e) {
-            resume(() -> onDisconnected("the credentials provider failed: " + describe(e), FailureKind.TRANSIENT));
+            resume(() -> onAttemptFailed("the credentials provider failed: " + describe(e), FailureKind.TRANSIENT));
         }
     }
 
@@ -215,17 +246,6 @@ public final class Connection {
             // The event loop has shut down, which closed all its connections.
             lastReason = "closed";
         }
-    }
-
-    private void open(InetSocketAddress to, @Nullable WireCredentials fetched) {
-        credentials = fetched;
-        ChannelFuture connecting = bootstrap.connect(to);
-        cancelConnecting = () -> connecting.channel().close();
-        connecting.addListener(future -> {
-            if (!future.isSuccess()) {
-                onDisconnected(describe(future.cause()), FailureKind.TRANSIENT);
-            }
-        });
     }
 
     private static String describe(Throwable cause) {
@@ -246,7 +266,7 @@ public final class Connection {
 
     /** Returns the sequence number of the socket write that carries the last message; see {@link #mayHaveBeenSent}. */
     public long lastWrite() {
-        return outbox == null ? 0 : outbox.lastWrite();
+        return outbox == null ? 0 : firstWrite + outbox.lastWrite();
     }
 
     /**
@@ -254,7 +274,7 @@ public final class Connection {
      * returns.
      */
     public boolean mayHaveBeenSent(long write) {
-        return outbox != null && outbox.mayHaveBeenSent(write);
+        return outbox != null && (write < firstWrite || outbox.mayHaveBeenSent(write - firstWrite));
     }
 
     /** Returns the number of bytes that have not yet been written to the socket. */
@@ -274,8 +294,8 @@ public final class Connection {
     /** Closes the connection permanently, and cancels its timers. */
     public void close() {
         closed = true;
+        cancelConnecting.run();
         if (channel == null) {
-            cancelConnecting.run();
             terminated.complete(null);
         }
         disconnect();
@@ -286,23 +306,25 @@ public final class Connection {
         return terminated;
     }
 
+    private void onAttemptFailed(String reason, FailureKind kind) {
+        isConnecting = false;
+        cancelConnecting = NOTHING;
+        if (channel == null) {
+            onDisconnected(reason, kind);
+        } else if (!closed) {
+            scheduleAttempt(plaintextReason == null ? backoffMillis(kind) : TLS_RETRY_MILLIS);
+            listener.onReplacementFailed(reason);
+        }
+    }
+
     private void onDisconnected(String reason, FailureKind kind) {
         failureKind = kind;
         lastReason = reason;
         boolean wasReady = ready;
         ready = false;
-        isConnecting = false;
         channel = null;
-        if (!closed) {
-            long backoff = kind == FailureKind.CREDENTIALS
-                    ? AUTH_FAILURE_BACKOFF_MILLIS
-                    : Math.min(MAX_BACKOFF_MILLIS, INITIAL_BACKOFF_MILLIS << Math.min(failures++, 10));
-            long jittered = backoff / 2 + ThreadLocalRandom.current().nextLong(backoff / 2 + 1);
-            // Count the failed attempt's duration towards the backoff, to reconnect quickly after a network partition.
-            long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectStartNanos);
-            ScheduledFuture<?> retry = loop.schedule(
-                    this::connect, Math.max(INITIAL_BACKOFF_MILLIS / 2, jittered - spent), TimeUnit.MILLISECONDS);
-            cancelConnecting = () -> retry.cancel(false);
+        if (!closed && !isConnecting) {
+            scheduleAttempt(backoffMillis(kind));
         }
         listener.onDisconnected(reason, wasReady);
         outbox = null;
@@ -311,38 +333,142 @@ public final class Connection {
         }
     }
 
-    private final class Inbound extends ChannelInboundHandlerAdapter {
+    private long backoffMillis(FailureKind kind) {
+        long backoff = kind == FailureKind.CREDENTIALS
+                ? AUTH_FAILURE_BACKOFF_MILLIS
+                : Math.min(MAX_BACKOFF_MILLIS, INITIAL_BACKOFF_MILLIS << Math.min(failures++, 10));
+        long jittered = backoff / 2 + ThreadLocalRandom.current().nextLong(backoff / 2 + 1);
+        // Count the failed attempt's duration towards the backoff, to reconnect quickly after a network partition.
+        long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - connectStartNanos);
+        return Math.max(INITIAL_BACKOFF_MILLIS / 2, jittered - spent);
+    }
 
+    private void scheduleAttempt(long millis) {
+        cancelConnecting.run();
+        ScheduledFuture<?> retry = loop.schedule(this::startAttempt, millis, TimeUnit.MILLISECONDS);
+        cancelConnecting = () -> retry.cancel(false);
+    }
+
+    private void scheduleWhileOpen(Channel socket, Runnable task, long millis) {
+        ScheduledFuture<?> timer = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        socket.closeFuture().addListener(ignored -> timer.cancel(false));
+    }
+
+    /** Asks the remote node to close a replaced socket after it has read all earlier messages. */
+    private void sendLastMessage(Channel replaced, Outbox queue) {
+        if (queue.largeMessageBytes() > 0) {
+            // A small message would overtake the large ones.
+            scheduleWhileOpen(replaced, () -> sendLastMessage(replaced, queue), HANDOVER_POLL_MILLIS);
+        } else {
+            queue.send(new Handshake.GoAway());
+        }
+    }
+
+    /** One attempt to connect, and the resulting TCP connection. */
+    private final class Socket extends ChannelInboundHandlerAdapter {
+
+        private final InetSocketAddress remote;
+        private final @Nullable WireCredentials credentials;
+        private final @Nullable ClientTlsFactory tls;
+
+        /** Why the preceding attempt with TLS has failed, or null if this attempt is no fallback to plaintext. */
+        private final @Nullable String fallbackReason;
+
+        private @Nullable Outbox queue;
         private String reason = "closed by the other side";
         private FailureKind kind = FailureKind.TRANSIENT;
-        private boolean secured = settings.tls() == null;
+        private boolean secured;
+        private boolean hasTlsFailed;
         private boolean isHandshakeComplete;
         private boolean isClosing;
 
+        Socket(InetSocketAddress remote, @Nullable WireCredentials credentials, @Nullable String fallbackReason) {
+            this.remote = remote;
+            this.credentials = credentials;
+            this.fallbackReason = fallbackReason;
+            this.tls = fallbackReason == null ? settings.tls() : null;
+            this.secured = tls == null;
+        }
+
+        void open() {
+            ChannelFuture connecting = bootstrap
+                    .clone()
+                    .handler(new ChannelInitializer<>() {
+                        @Override
+                        protected void initChannel(Channel fresh) {
+                            Transport.enableDeadPeerDetection(fresh);
+                            if (tls != null) {
+                                fresh.pipeline().addLast(tls.handler(fresh, bareHost(), port));
+                            }
+                            fresh.pipeline().addLast(new FrameDecoder(codec, codec.maxBodyBytes()), Socket.this);
+                        }
+                    })
+                    .connect(remote);
+            cancelConnecting = () -> connecting.channel().close();
+            connecting.addListener(future -> {
+                if (!future.isSuccess()) {
+                    onAttemptFailed(describe(future.cause()), FailureKind.TRANSIENT);
+                }
+            });
+        }
+
         @Override
         public void channelActive(ChannelHandlerContext ctx) {
-            channel = ctx.channel();
             if (closed) {
                 ctx.close();
                 return;
             }
-            Outbox fresh = new Outbox(ctx.channel(), codec, settings.scratch(), maxWaitingBytes);
-            outbox = fresh;
+            queue = new Outbox(ctx.channel(), codec, settings.scratch(), maxWaitingBytes);
             // With TLS, the Hello is sent only after the server's certificate has been verified.
             Handshake.Hello hello = settings.hello().get();
             if (credentials != null) {
                 hello = new Handshake.Hello(hello.versions(), hello.cluster(), hello.node(), hello.name(), credentials);
             }
-            fresh.send(hello);
+            queue.send(hello);
             long tlsMillis = hello.node() == null ? HANDSHAKE_TIMEOUT_MILLIS : SLOW_HANDSHAKE_TIMEOUT_MILLIS;
-            scheduleWhileOpen(ctx, () -> checkTlsTimeout(ctx, tlsMillis), tlsMillis);
+            scheduleWhileOpen(ctx.channel(), () -> checkTlsTimeout(ctx, tlsMillis), tlsMillis);
             long millis = hello.credentials() == null ? tlsMillis : SLOW_HANDSHAKE_TIMEOUT_MILLIS;
-            scheduleWhileOpen(ctx, () -> checkHandshakeTimeout(ctx, millis), millis);
+            scheduleWhileOpen(ctx.channel(), () -> checkHandshakeTimeout(ctx, millis), millis);
         }
 
-        private void scheduleWhileOpen(ChannelHandlerContext ctx, Runnable task, long millis) {
-            ScheduledFuture<?> timer = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
-            ctx.channel().closeFuture().addListener(ignored -> timer.cancel(false));
+        private boolean isCurrent(ChannelHandlerContext ctx) {
+            return ctx.channel().equals(channel);
+        }
+
+        /** Makes this socket the current one after a successful handshake. */
+        private void establish(Channel socket, Handshake.Welcome welcome) {
+            Outbox fresh = Objects.requireNonNull(queue);
+            if (channel != null && outbox != null) {
+                takeOver(channel, outbox, socket, fresh);
+            }
+            isHandshakeComplete = true;
+            isConnecting = false;
+            cancelConnecting = NOTHING;
+            channel = socket;
+            outbox = fresh;
+            plaintextReason = fallbackReason;
+            ready = true;
+            failures = 0;
+            if (fallbackReason != null) {
+                scheduleAttempt(TLS_RETRY_MILLIS);
+            }
+            listener.onReady(welcome);
+        }
+
+        /**
+         * Retires the previous socket without losing messages. A client still receives replies on it. A node does not,
+         * but must keep its messages in order.
+         */
+        private void takeOver(Channel replaced, Outbox replacedQueue, Channel socket, Outbox fresh) {
+            firstWrite += WRITES_PER_SOCKET;
+            scheduleWhileOpen(replaced, replaced::close, TimeUnit.SECONDS.toMillis(TrustMonitor.GRACE_SECONDS));
+            socket.closeFuture().addListener(ignored -> replaced.close());
+            if (settings.hello().get().node() != null) {
+                fresh.hold();
+                replaced.closeFuture().addListener(ignored -> fresh.release());
+                scheduleWhileOpen(replaced, fresh::release, MAX_HANDOVER_MILLIS);
+                sendLastMessage(replaced, replacedQueue);
+            }
         }
 
         private void checkTlsTimeout(ChannelHandlerContext ctx, long millis) {
@@ -376,7 +502,10 @@ public final class Connection {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            if (message instanceof Handshake.Welcome welcome && !versions().contains(welcome.protocol())) {
+            if (message instanceof Handshake.Welcome && (isHandshakeComplete || isClosing || closed)) {
+                closeWithReason(ctx, "unexpected handshake reply", FailureKind.TRANSIENT);
+            } else if (message instanceof Handshake.Welcome welcome
+                    && !versions().contains(welcome.protocol())) {
                 closeWithReason(
                         ctx,
                         "it speaks protocol version " + welcome.protocol() + ", not " + versions(),
@@ -387,10 +516,7 @@ public final class Connection {
                     reject(ctx, rejection);
                     return;
                 }
-                isHandshakeComplete = true;
-                ready = true;
-                failures = 0;
-                listener.onReady(welcome);
+                establish(ctx.channel(), welcome);
             } else if (message instanceof Handshake.Rejected rejected) {
                 closeWithReason(
                         ctx,
@@ -404,12 +530,14 @@ public final class Connection {
                             case OUTDATED_BUILD -> FailureKind.OUTDATED_BUILD;
                         });
             } else if (message instanceof Handshake.GoAway) {
-                reason = "it is stopping";
-                ready = false;
-                listener.onGoAway();
+                if (isCurrent(ctx)) {
+                    reason = tls == null ? "it is stopping" : "it is stopping, or no longer trusts our certificate";
+                    ready = false;
+                    listener.onGoAway();
+                }
             } else if (message instanceof Handshake.Hello) {
                 closeWithReason(ctx, "unexpected handshake reply; " + FrameDecoder.PORT_ADVICE, FailureKind.TRANSIENT);
-            } else {
+            } else if (isHandshakeComplete) {
                 listener.onMessage((Message) message);
             }
         }
@@ -420,8 +548,8 @@ public final class Connection {
 
         /** Rejects a node of another cluster and sends it the reason, because its operator may need to act. */
         private void reject(ChannelHandlerContext ctx, String detail) {
-            if (outbox != null) {
-                outbox.send(new Handshake.Rejected(detail, Handshake.Cause.OTHER_CLUSTER));
+            if (queue != null) {
+                queue.send(new Handshake.Rejected(detail, Handshake.Cause.OTHER_CLUSTER));
             }
             // Close in a later task, so that the outbox is flushed first.
             ctx.executor().execute(() -> closeWithReason(ctx, detail, FailureKind.OTHER_CLUSTER));
@@ -435,26 +563,55 @@ public final class Connection {
                 } else {
                     failed(ctx, TlsFailure.ofHandshake(handshake.cause()));
                 }
+            } else if (event instanceof TrustMonitor.Event outdated) {
+                onOutdated(ctx, outdated);
+            }
+        }
+
+        private void onOutdated(ChannelHandlerContext ctx, TrustMonitor.Event event) {
+            if (!isHandshakeComplete) {
+                closeWithReason(ctx, "the certificates changed during the handshake", FailureKind.TRANSIENT);
+            } else if (isCurrent(ctx)) {
+                if (event == TrustMonitor.Event.DISTRUSTED) {
+                    reason = TrustMonitor.DISTRUSTED_REASON;
+                }
+                startAttempt();
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            TlsFailure tls = TlsFailure.of(cause);
-            if (tls == null) {
+            TlsFailure failure = TlsFailure.of(cause);
+            if (failure == null) {
                 closeWithReason(ctx, describe(cause), FailureKind.TRANSIENT);
             } else {
-                failed(ctx, tls);
+                failed(ctx, failure);
             }
         }
 
-        private void failed(ChannelHandlerContext ctx, TlsFailure tls) {
-            closeWithReason(ctx, tls.reason(), tls.isPermanent() ? FailureKind.TLS : FailureKind.TRANSIENT);
+        private void failed(ChannelHandlerContext ctx, TlsFailure failure) {
+            hasTlsFailed = true;
+            closeWithReason(ctx, failure.reason(), failure.isPermanent() ? FailureKind.TLS : FailureKind.TRANSIENT);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            onDisconnected(reason, kind);
+            if (isCurrent(ctx)) {
+                onDisconnected(reason, kind);
+            } else if (!isHandshakeComplete && mayFallBack()) {
+                new Socket(remote, null, reason).open();
+            } else if (!isHandshakeComplete) {
+                onAttemptFailed(fallbackReason == null ? reason : reason + "; with TLS: " + fallbackReason, kind);
+            }
+        }
+
+        private boolean mayFallBack() {
+            return hasTlsFailed
+                    && tls != null
+                    && tls.allowsPlaintext()
+                    && credentials == null
+                    && channel == null
+                    && !closed;
         }
     }
 }

@@ -39,6 +39,7 @@ public final class Outbox {
     private final long maxWaitingBytes;
     private @Nullable ByteBuf pendingBuffer;
     private boolean isFlushScheduled;
+    private boolean isHeld;
     private final Runnable flush = this::flush;
 
     /** The number of writes passed to the channel. Writes are numbered from 1. */
@@ -163,7 +164,20 @@ public final class Outbox {
     private void flush() {
         isFlushScheduled = false;
         writeToChannel();
-        channel.flush();
+        if (!isHeld) {
+            channel.flush();
+        }
+    }
+
+    /** Keeps all further messages in the queue until {@link #release}. */
+    void hold() {
+        isHeld = true;
+    }
+
+    /** Sends the messages that {@link #hold} has delayed. */
+    void release() {
+        isHeld = false;
+        flush();
     }
 
     private void writeToChannel() {

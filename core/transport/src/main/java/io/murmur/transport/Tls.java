@@ -1,5 +1,6 @@
 package io.murmur.transport;
 
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -78,17 +79,29 @@ public final class Tls {
         return ((JdkSslContext) clientContext(trust, identity)).context();
     }
 
-    /** Returns a factory of handlers that use a JDK context, with TLS 1.3 and hostname verification. */
+    /**
+     * Returns a factory of handlers that use a JDK context, with TLS 1.3 and hostname verification. May block if the
+     * context is a {@link ReloadingSslContext}.
+     */
     public static ClientTlsFactory clientFactory(SSLContext context) {
-        return (channel, host, port) -> {
-            SSLEngine engine = context.createSSLEngine(host, port);
-            engine.setUseClientMode(true);
-            SSLParameters parameters = engine.getSSLParameters();
-            parameters.setProtocols(new String[] {PROTOCOL});
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            engine.setSSLParameters(parameters);
-            return new SslHandler(engine);
-        };
+        return context instanceof ReloadingSslContext reloading
+                ? reloading.clientFactory()
+                : (channel, host, port) -> clientHandler(context, host, port);
+    }
+
+    static SslHandler clientHandler(SSLContext context, String host, int port) {
+        SSLEngine engine = context.createSSLEngine(host, port);
+        engine.setUseClientMode(true);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setProtocols(new String[] {PROTOCOL});
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return new SslHandler(engine);
+    }
+
+    /** Returns whether a connection uses TLS. For an inbound one, that is known once its first byte has arrived. */
+    public static boolean isUsedBy(Channel channel) {
+        return channel.pipeline().get(SslHandler.class) != null;
     }
 
     /** Creates a trust manager that accepts certificates issued by the given CAs. */

@@ -8,6 +8,8 @@
  *   <li>{@link ByteBudget} limits the memory of large requests, {@link ClientBuffers} the memory held for slow clients,
  *       and {@link AcceptLimit} the open sockets of a port.
  *   <li>{@link Tls} creates TLS contexts, {@link Pem} reads certificates, and {@link TlsFailure} explains TLS errors.
+ *   <li>{@link FileReloader} reloads changed files, {@link ReloadingSslContext} uses it for clients, and
+ *       {@link TrustMonitor} applies the new {@link Trust} to open connections.
  *   <li>{@link Transport} and {@link SystemClock} wrap the platform's sockets and clocks.
  * </ul>
  */

@@ -291,7 +291,7 @@ public final class ConfigurationReader {
                 bytes(Setting.LOG_SEGMENT_BYTES, 64 << 10, 1 << 30),
                 duration(Setting.SYNC_INTERVAL),
                 get(Setting.FREE_DISK_FLOOR, text -> Setting.fraction(text, 0.9)),
-                get(Setting.SECURITY, Setting::parseBoolean) ? security() : null,
+                security(),
                 Arrays.stream(Setting.values()).map(this::settingValue).toList());
     }
 
@@ -370,16 +370,20 @@ public final class ConfigurationReader {
         });
     }
 
-    /** Reads the security settings, and reports all missing ones in a single error. */
-    private SecuritySettings security() {
+    /** Reads the security settings, and reports all missing ones in a single error. Returns null if security is off. */
+    private @Nullable SecuritySettings security() {
+        String mode = get(Setting.SECURITY, ConfigurationReader::securityMode);
+        if (mode.equals("off")) {
+            return null;
+        }
         String missing = Stream.of(Setting.TLS_CERTIFICATE, Setting.TLS_KEY, Setting.TLS_TRUST, Setting.USERS)
                 .filter(setting -> raw(setting).isBlank())
                 .map(setting -> "'" + setting.key() + "'")
                 .collect(Collectors.joining(", "));
         if (!missing.isEmpty()) {
-            throw new ConfigurationException(
-                    "security is on (from " + settingValue(Setting.SECURITY).source() + ") and needs " + missing
-                            + " as well; docs/guides/security.md shows how to create these files");
+            throw new ConfigurationException("security is " + mode + " (from "
+                    + settingValue(Setting.SECURITY).source() + ") and needs " + missing
+                    + " as well; docs/guides/security.md shows how to create these files");
         }
         Setting peerTrust = raw(Setting.TLS_PEER_TRUST).isBlank() ? Setting.TLS_TRUST : Setting.TLS_PEER_TRUST;
         return new SecuritySettings(
@@ -388,7 +392,20 @@ public final class ConfigurationReader {
                 path(Setting.TLS_TRUST),
                 path(peerTrust),
                 path(Setting.USERS),
-                get(Setting.TLS_REQUIRE_CLIENT_CERTIFICATE, Setting::parseBoolean));
+                get(Setting.TLS_REQUIRE_CLIENT_CERTIFICATE, Setting::parseBoolean),
+                mode.equals("optional"));
+    }
+
+    /** Returns on, optional or off. YAML turns an unquoted on or off into a boolean. */
+    private static String securityMode(String text) {
+        if (text.strip().equalsIgnoreCase("optional")) {
+            return "optional";
+        }
+        try {
+            return Setting.parseBoolean(text) ? "on" : "off";
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("it must be on, optional or off", e);
+        }
     }
 
     private Path path(Setting setting) {

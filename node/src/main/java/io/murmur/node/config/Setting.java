@@ -135,8 +135,9 @@ public enum Setting {
     SECURITY(
             "security",
             "off",
-            "on or off; on requires TLS on all ports, certificates from nodes and credentials from"
-                    + " clients; see the tls settings and 'users'"),
+            "on, optional or off; on requires TLS on all ports, certificates from nodes and credentials from clients;"
+                    + " optional also accepts plaintext and anonymous clients, to switch without downtime; see the"
+                    + " tls settings and 'users'"),
     TLS_CERTIFICATE("tls.certificate", "", "PEM file with this node's certificate and any intermediate certificates"),
     TLS_KEY("tls.key", "", "PEM file with the certificate's private key, in unencrypted PKCS#8 format"),
     TLS_TRUST("tls.trust", "", "PEM file with the trusted CA certificates"),

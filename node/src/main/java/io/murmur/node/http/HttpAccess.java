@@ -2,9 +2,12 @@ package io.murmur.node.http;
 
 import io.murmur.protocol.WireCredentials;
 import io.murmur.security.Authenticator.Verdict;
+import io.murmur.security.InsecureClients;
 import io.murmur.security.Permission;
 import io.murmur.security.Security;
 import io.murmur.security.User;
+import io.murmur.transport.Tls;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The node's token ({@code Authorization: Bearer <token>}) grants full access. With security off, anonymous clients
  * may read status endpoints. With security on, users log in by password (Basic) or token (Bearer). The monitor
  * permission on all caches allows the status endpoints, and the admin permission on all caches grants full access.
+ * While security is optional, requests without credentials are treated as with security off.
  *
  * <p>To prevent cross-site request forgery, a change must have a JSON content type and must not come from another
  * origin. Browsers let any site post forms and plain text to local ports, but not JSON.
@@ -89,7 +93,8 @@ public class HttpAccess {
      */
     void check(Route.AccessLevel required, HttpHeaders headers, InetSocketAddress remote, Consumer<Decision> callback) {
         WireCredentials presented = security == null ? null : credentials(headers);
-        if (required == Route.AccessLevel.NOTHING || (security == null && !isAdministration(required))) {
+        boolean allowsAnonymous = presented == null && !Security.requiresLogin(security);
+        if (required == Route.AccessLevel.NOTHING || (allowsAnonymous && !isAdministration(required))) {
             callback.accept(Decision.UNRESTRICTED);
         } else if (hasNodeToken(headers)) {
             callback.accept(new Decision(null, checkCrossSiteRequest(required, headers)));
@@ -101,6 +106,24 @@ public class HttpAccess {
                             presented,
                             remote.getHostString(),
                             verdict -> callback.accept(decide(verdict, required, headers)));
+        }
+    }
+
+    /** Records an allowed request if {@code security: on} would have rejected it. */
+    void recordIfInsecure(Route.AccessLevel required, HttpHeaders headers, Channel channel, InetSocketAddress remote) {
+        boolean isHealthCheck = required == Route.AccessLevel.NOTHING;
+        // The image's health check runs on loopback, and also works if security is on.
+        if (security == null || (isHealthCheck && remote.getAddress().isLoopbackAddress())) {
+            return;
+        }
+        boolean lacksTls = !Tls.isUsedBy(channel);
+        boolean lacksLogin = !isHealthCheck && credentials(headers) == null;
+        if (lacksTls || lacksLogin) {
+            String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
+            security.insecureClients()
+                    .opened(new InsecureClients.Client(
+                            InsecureClients.Protocol.HTTP, remote.getHostString(), agent, lacksTls, lacksLogin))
+                    .run();
         }
     }
 
@@ -167,7 +190,13 @@ public class HttpAccess {
     private Response unauthorized(HttpHeaders headers, @Nullable String reason) {
         String problem = headers.contains(HttpHeaderNames.AUTHORIZATION)
                 ? "invalid token"
-                : security == null ? "changes and cache values require the token" : "authentication required";
+                : Security.requiresLogin(security)
+                        ? "authentication required"
+                        : "changes and cache values require the token";
+        // A browser answers a Basic challenge with a password, even without TLS.
+        String challenge = Security.requiresLogin(security)
+                ? "Basic realm=\"murmur\", charset=\"UTF-8\""
+                : "Bearer realm=\"murmur\"";
         return Response.error(
                         HttpResponseStatus.UNAUTHORIZED,
                         (reason == null ? problem : reason)
@@ -177,9 +206,7 @@ public class HttpAccess {
                                 + (security == null
                                         ? ""
                                         : "; or log in as a user with the monitor or admin permission on all caches"))
-                .withHeader(
-                        HttpHeaderNames.WWW_AUTHENTICATE.toString(),
-                        security == null ? "Bearer realm=\"murmur\"" : "Basic realm=\"murmur\", charset=\"UTF-8\"");
+                .withHeader(HttpHeaderNames.WWW_AUTHENTICATE.toString(), challenge);
     }
 
     private static @Nullable Response checkCrossSiteRequest(Route.AccessLevel required, HttpHeaders headers) {

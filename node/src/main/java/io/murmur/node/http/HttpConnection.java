@@ -343,6 +343,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                                 responder.respond(rejection);
                                 return;
                             }
+                            server.access().recordIfInsecure(route.accessLevel(), head.headers(), channel, remote);
                             try {
                                 if (!isComplete) {
                                     throw new HttpStatusException(

@@ -120,7 +120,7 @@ final class ClientCalls {
     /**
      * Submits a client request for execution.
      *
-     * @param user the authenticated user, or null if security is off
+     * @param user the authenticated user, or null if the client needs no login
      */
     void submit(ClientRequest request, @Nullable User user) {
         // Small requests may arrive between the chunks of the large one, and must leave its memory reserved.

@@ -298,7 +298,12 @@ public final class PeerLinks implements Network, Liveness {
                 unregister();
             }
             lastLogged = "";
-            LOG.debug("connected to {} at {}", welcome.name(), address);
+            String plaintextReason = current.connection.plaintextReason();
+            if (plaintextReason == null) {
+                LOG.debug("connected to {} at {}", welcome.name(), address);
+            } else {
+                LOG.info("connected to {} at {} without TLS: {}", welcome.name(), address, plaintextReason);
+            }
             peer = node;
             name = welcome.name();
             sinceNanos = System.nanoTime();
@@ -311,12 +316,15 @@ public final class PeerLinks implements Network, Liveness {
                 return;
             }
             unregister();
-            String text = (wasReady ? "lost connection to " : "cannot reach ") + address + ": " + reason;
+            logOnce((wasReady ? "lost connection to " : "cannot reach ") + address + ": " + reason);
+            listener.onConnectionFailed(address, current.connection.failureKind(), reason);
+        }
+
+        void logOnce(String text) {
             if (!text.equals(lastLogged)) {
                 lastLogged = text;
                 LOG.info("{}", text);
             }
-            listener.onConnectionFailed(address, current.connection.failureKind(), reason);
         }
 
         void received(Message message) {
@@ -344,6 +352,11 @@ public final class PeerLinks implements Network, Liveness {
         @Override
         public void onReady(Handshake.Welcome welcome) {
             link.ready(this, welcome);
+        }
+
+        @Override
+        public void onReplacementFailed(String reason) {
+            link.logOnce("keeping the connection to " + link.address + ", because a new one failed: " + reason);
         }
 
         @Override

@@ -15,12 +15,15 @@ import io.murmur.protocol.WireCredentials;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.security.Authenticator;
+import io.murmur.security.InsecureClients;
 import io.murmur.security.Security;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.Outbox;
+import io.murmur.transport.Tls;
 import io.murmur.transport.TlsFailure;
+import io.murmur.transport.TrustMonitor;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -192,6 +195,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 revalidatePeer();
             }
             case Handshake.Rejected rejection -> onRejectedByPeer(ctx, rejection);
+            case Handshake.GoAway last when node != null -> abort(ctx, "the node has replaced this connection");
             case Handshake unexpected -> abort(ctx, "received a second handshake");
             // Drop peer requests until this node has a ring. The protocol tolerates message loss.
             case Message.Request early
@@ -231,12 +235,14 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (security == null) {
             admit(ctx, hello);
         } else if (hello.node() != null) {
-            String rejection = security.peerRejectionReason(ctx.channel());
+            String rejection = security.authenticatePeer(ctx.channel());
             if (rejection == null) {
                 admit(ctx, hello);
             } else {
                 rejectHandshake(ctx, hello, new Handshake.Rejected(rejection));
             }
+        } else if (hello.credentials() == null && security.isOptional()) {
+            admit(ctx, hello);
         } else if (hello.credentials() == null) {
             rejectHandshake(
                     ctx,
@@ -312,6 +318,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         lastHello = hello;
         stage = Stage.ESTABLISHED;
         name = hello.name();
+        recordIfInsecure(ctx.channel());
         Handshake.Welcome welcome = server.welcome(hello);
         send(welcome);
         if (peer == null) {
@@ -333,6 +340,19 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (server.isDraining()) {
             // Draining has just started and may have missed this connection.
             sendShutdownNotice();
+        }
+    }
+
+    private void recordIfInsecure(Channel accepted) {
+        Security security = server.security();
+        boolean lacksTls = !Tls.isUsedBy(accepted);
+        boolean lacksLogin = peer == null && user == null;
+        if (security != null && (lacksTls || lacksLogin)) {
+            InsecureClients.Protocol protocol =
+                    peer == null ? InsecureClients.Protocol.JAVA : InsecureClients.Protocol.NODE;
+            Runnable onClosed = security.insecureClients()
+                    .opened(new InsecureClients.Client(protocol, Addresses.host(accepted), name, lacksTls, lacksLogin));
+            accepted.closeFuture().addListener(closed -> onClosed.run());
         }
     }
 
@@ -481,6 +501,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             reject(ctx, new Handshake.Rejected(reason));
         } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
             failed(ctx, TlsFailure.ofHandshake(handshake.cause()));
+        } else if (event == TrustMonitor.Event.DISTRUSTED) {
+            server.logRejection(Addresses.host(ctx.channel()), TrustMonitor.DISTRUSTED_REASON);
+            if (isClient()) {
+                send(new Handshake.GoAway());
+            } else if (stage != Stage.ESTABLISHED) {
+                abort(ctx, TrustMonitor.DISTRUSTED_REASON);
+            }
         }
     }
 

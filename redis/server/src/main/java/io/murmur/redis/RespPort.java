@@ -183,7 +183,7 @@ public final class RespPort implements RespServer.Host {
                         new AclCommands(this::commands, this::statistics, this, security))
                 .putAll(
                         CommandFamily.CLUSTER,
-                        new ClusterCommands(topologySource, backend.data()::visitLocalKeys, security != null),
+                        new ClusterCommands(topologySource, backend.data()::visitLocalKeys),
                         new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis))
                 .put(CommandFamily.CHANNEL, new PubSubCommands(this::channels, backend.pubSub()::capacity))
                 .put(CommandFamily.MURMUR, new MurmurCommands(node.caches()))

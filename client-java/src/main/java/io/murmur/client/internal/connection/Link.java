@@ -225,6 +225,7 @@ public final class Link implements Connection.Listener {
     @Override
     public void onReady(Handshake.Welcome reply) {
         welcome = reply;
+        leaving = false;
         epoch = reply.epoch();
         clearSuspicion();
         listener.linkReady();

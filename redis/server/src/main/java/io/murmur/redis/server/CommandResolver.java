@@ -56,7 +56,7 @@ final class CommandResolver {
         if (rejection != null) {
             throw new CommandException(rejection);
         }
-        if (server.security() != null && session.user() == null) {
+        if (server.needsLogin(session)) {
             return resolveUnauthenticated(request);
         }
         Command command = command(request);

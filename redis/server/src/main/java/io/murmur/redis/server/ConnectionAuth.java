@@ -1,8 +1,11 @@
 package io.murmur.redis.server;
 
 import io.murmur.redis.session.ClientSession;
+import io.murmur.security.InsecureClients;
+import io.murmur.security.Security;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
+import io.murmur.transport.Tls;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.Set;
@@ -30,15 +33,21 @@ final class ConnectionAuth {
     /** Whether the client has sent a command that is not part of the handshake. */
     private volatile boolean hasSentCommand;
 
+    /** Whether the connection has been checked for {@link InsecureClients} since its user last changed. */
+    private boolean isClassified;
+
+    /** Ends the connection's entry in {@link InsecureClients}; null if it has none. */
+    private @Nullable Runnable endInsecure;
+
     ConnectionAuth(RespServer server, ClientSession session, Channel channel) {
         this.server = server;
         this.session = session;
         this.channel = channel;
     }
 
-    /** Starts the authentication timeout, if security is enabled. */
+    /** Starts the authentication timeout, if a login is required. */
     void startTimeout() {
-        if (hasStopped || server.security() == null) {
+        if (hasStopped || !Security.requiresLogin(server.security())) {
             return;
         }
         cancel();
@@ -64,12 +73,42 @@ final class ConnectionAuth {
     void stop() {
         hasStopped = true;
         cancel();
+        forgetIfInsecure();
     }
 
     /** Records that the client has sent a command. */
     void onCommand(String command) {
         if (!hasSentCommand && !HANDSHAKE_COMMANDS.contains(command)) {
             hasSentCommand = true;
+        }
+        Security security = server.security();
+        if (!isClassified && security != null && security.isOptional()) {
+            recordIfInsecure(security, command);
+        }
+    }
+
+    /** Records the connection if {@code security: on} would have rejected the command. */
+    private void recordIfInsecure(Security security, String command) {
+        boolean mayLogInNext = HANDSHAKE_COMMANDS.contains(command) || command.equals("quit");
+        boolean lacksTls = !Tls.isUsedBy(channel);
+        boolean lacksLogin = session.user() == null && !mayLogInNext;
+        isClassified = !mayLogInNext;
+        forgetIfInsecure();
+        if (lacksTls || lacksLogin) {
+            endInsecure = security.insecureClients()
+                    .opened(new InsecureClients.Client(
+                            InsecureClients.Protocol.REDIS,
+                            Addresses.host(channel),
+                            session.name(),
+                            lacksTls,
+                            lacksLogin));
+        }
+    }
+
+    private void forgetIfInsecure() {
+        if (endInsecure != null) {
+            endInsecure.run();
+            endInsecure = null;
         }
     }
 
@@ -86,6 +125,7 @@ final class ConnectionAuth {
     void setUser(@Nullable User user) {
         boolean wasAuthenticated = session.user() != null;
         session.setUser(user);
+        isClassified = false;
         if (user == null && wasAuthenticated) {
             startTimeout();
         }

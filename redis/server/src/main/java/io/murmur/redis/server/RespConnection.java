@@ -16,8 +16,10 @@ import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
+import io.murmur.transport.Tls;
 import io.murmur.transport.TlsFailure;
 import io.murmur.transport.Transport;
+import io.murmur.transport.TrustMonitor;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -129,7 +131,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         /** Prefetches keys, unless the client is unauthenticated and its reads will be rejected. */
         @Override
         public void prefetch(List<byte[]> keys) {
-            if (server.security() == null || session.user() != null) {
+            if (!server.needsLogin(session)) {
                 server.host().prefetch(session, keys);
             }
         }
@@ -642,6 +644,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
+    public boolean usesTls() {
+        return Tls.isUsedBy(channel);
+    }
+
+    @Override
     public boolean isExternal() {
         return server.host().isExternalClient(channel.remoteAddress());
     }
@@ -695,6 +702,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (TlsDetector.PLAIN_TEXT.equals(event)) {
             server.logProblem(host() + ": rejected a plaintext connection; enable TLS in the client");
             reject("ERR this port requires TLS");
+        } else if (event == TrustMonitor.Event.DISTRUSTED) {
+            server.logProblem(host() + ": disconnected: " + TrustMonitor.DISTRUSTED_REASON);
+            closeGracefully();
         } else if (event instanceof ChannelInputShutdownEvent) {
             onInputShutdown();
         } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {

@@ -306,6 +306,11 @@ public final class RespServer implements Clients {
         return security;
     }
 
+    /** Returns whether a client must log in before it may run commands. */
+    boolean needsLogin(ClientSession session) {
+        return Security.requiresLogin(security) && session.user() == null;
+    }
+
     ReplyBudget replyBudget() {
         return replyBudget;
     }
@@ -354,7 +359,7 @@ public final class RespServer implements Clients {
      * maximum size.
      */
     RequestDecoder.Bounds boundsOf(ClientSession session) {
-        return security != null && session.user() == null
+        return needsLogin(session)
                 ? RequestDecoder.Bounds.UNAUTHENTICATED
                 : new RequestDecoder.Bounds(
                         MAX_ARGUMENTS,
@@ -426,7 +431,8 @@ public final class RespServer implements Clients {
 
     @Override
     public boolean isUser(String name) {
-        return security == null ? name.equals("default") : security.users().named(name) != null;
+        return (name.equals("default") && !Security.requiresLogin(security))
+                || (security != null && security.users().named(name) != null);
     }
 
     @Override

@@ -109,6 +109,9 @@ public final class ClientSession {
         /** Returns the client's host, without the port. */
         String host();
 
+        /** Returns whether the client has connected with TLS. */
+        boolean usesTls();
+
         /** Returns whether the client is given the nodes' external addresses. */
         boolean isExternal();
 

@@ -163,6 +163,7 @@ class RespConnectionTest {
                 trust,
                 trust,
                 Files.writeString(folder.resolve("users.yaml"), users),
+                false,
                 false);
         return Security.open(files, "a", new SystemClock());
     }

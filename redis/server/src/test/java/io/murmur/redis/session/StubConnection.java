@@ -77,6 +77,11 @@ public class StubConnection implements ClientSession.Connection {
     }
 
     @Override
+    public boolean usesTls() {
+        return false;
+    }
+
+    @Override
     public boolean isExternal() {
         return false;
     }

@@ -47,20 +47,13 @@ public final class ClusterCommands implements CommandGroup {
 
     private final RedisTopology.Source source;
     private final LocalKeys localKeys;
-    private final boolean isTls;
 
     /** The latest reply for each combination of subcommand, replication factor and client network. */
     private final Map<String, CachedReply> cachedReplies = new ConcurrentHashMap<>();
 
-    /**
-     * Creates the CLUSTER commands.
-     *
-     * @param isTls whether the Redis ports use TLS
-     */
-    public ClusterCommands(RedisTopology.Source source, LocalKeys localKeys, boolean isTls) {
+    public ClusterCommands(RedisTopology.Source source, LocalKeys localKeys) {
         this.source = source;
         this.localKeys = localKeys;
-        this.isTls = isTls;
     }
 
     @Override
@@ -98,12 +91,7 @@ public final class ClusterCommands implements CommandGroup {
                         "3.0.0",
                         "Lists slot ranges and their masters.",
                         caching("slots", ClusterCommands::slots)),
-                Command.keyless(
-                        "cluster|shards",
-                        2,
-                        "7.0.0",
-                        "Lists the masters and their slots.",
-                        caching("shards", this::shards)),
+                Command.keyless("cluster|shards", 2, "7.0.0", "Lists the masters and their slots.", this::shards),
                 Command.keyless(
                         "cluster|nodes",
                         2,
@@ -219,7 +207,11 @@ public final class ClusterCommands implements CommandGroup {
 
     /** Returns a handler that caches its reply until the topology changes, because clients poll every few seconds. */
     private Command.Handler caching(String name, TopologyFormatter formatter) {
-        return call -> CommandSupport.onResult(source.fetch(), call, whole -> {
+        return call -> reply(call, name, formatter);
+    }
+
+    private void reply(CommandCall call, String name, TopologyFormatter formatter) {
+        CommandSupport.onResult(source.fetch(), call, whole -> {
             boolean isLocal = call.levels().isLocalSerial();
             boolean isExternal = call.session().connection().isExternal();
             RedisTopology topology = (isLocal ? whole.withinLocalRegion() : whole).forClusterClient(isExternal);
@@ -255,8 +247,14 @@ public final class ClusterCommands implements CommandGroup {
         });
     }
 
+    /** Handles CLUSTER SHARDS. While security is optional, each client is given the kind of port that it uses. */
+    private void shards(CommandCall call) {
+        String portField = call.session().connection().usesTls() ? "tls-port" : "port";
+        reply(call, "shards " + portField, (topology, ranges) -> shards(ranges, portField));
+    }
+
     /** Builds the CLUSTER SHARDS reply, with one shard for each master. */
-    private Reply shards(RedisTopology topology, List<SlotMap.Range> ranges) {
+    private static Reply shards(List<SlotMap.Range> ranges, String portField) {
         List<Reply> shards = new ArrayList<>();
         for (List<SlotMap.Range> owned : SlotMap.byMaster(ranges).values()) {
             List<Reply> slots = new ArrayList<>();
@@ -268,16 +266,16 @@ public final class ClusterCommands implements CommandGroup {
                     CommandSupport.pair("slots", new Reply.Array(slots)),
                     CommandSupport.pair(
                             "nodes",
-                            Reply.array(shardNode(owned.getFirst().owners().getFirst()))))));
+                            Reply.array(shardNode(owned.getFirst().owners().getFirst(), portField))))));
         }
         return new Reply.Array(shards);
     }
 
-    private Reply shardNode(NodeEndpoint node) {
+    private static Reply shardNode(NodeEndpoint node, String portField) {
         String host = node.member().host();
         return new Reply.Pairs(List.of(
                 CommandSupport.pair("id", Reply.bulk(node.id())),
-                CommandSupport.pair(isTls ? "tls-port" : "port", Reply.number(node.respPort())),
+                CommandSupport.pair(portField, Reply.number(node.respPort())),
                 CommandSupport.pair("ip", Reply.bulk(host)),
                 CommandSupport.pair("endpoint", Reply.bulk(host)),
                 CommandSupport.pair("role", Reply.bulk("master")),

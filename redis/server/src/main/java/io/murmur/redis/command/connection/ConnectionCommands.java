@@ -166,7 +166,7 @@ public final class ConnectionCommands implements CommandGroup {
         };
         if (user != null && password != null) {
             logIn(call, user, password, callback);
-        } else if (security != null && call.session().user() == null) {
+        } else if (Security.requiresLogin(security) && call.session().user() == null) {
             throw new CommandException(SessionErrors.HELLO_NO_AUTH);
         } else {
             callback.run();
@@ -200,7 +200,15 @@ public final class ConnectionCommands implements CommandGroup {
         }
     }
 
-    /** Authenticates the user and applies the login options. Accepts any credentials if security is off. */
+    /** Returns whether a login leaves the client anonymous, whatever its password, as for Redis' default user. */
+    private boolean isAnonymous(String user) {
+        return security == null
+                || (security.isOptional()
+                        && user.equals("default")
+                        && security.users().named(user) == null);
+    }
+
+    /** Authenticates the user and applies the login options. */
     private void logIn(CommandCall call, String userWithOptions, String password, Runnable callback) {
         Consumer<@Nullable User> onAuthenticated = user -> {
             ClientSession session = call.session();
@@ -212,7 +220,7 @@ public final class ConnectionCommands implements CommandGroup {
             }
             callback.run();
         };
-        if (security == null) {
+        if (isAnonymous(UsernameOptions.user(userWithOptions))) {
             onAuthenticated.accept(null);
         } else {
             authenticate(

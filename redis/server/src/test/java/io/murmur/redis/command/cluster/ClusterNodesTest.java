@@ -36,8 +36,7 @@ class ClusterNodesTest {
     private Reply nodes(RedisTopology topology) throws Exception {
         ClusterCommands commands = new ClusterCommands(
                 () -> CompletableFuture.completedFuture(topology),
-                (cache, slot, each) -> CompletableFuture.completedFuture(true),
-                false);
+                (cache, slot, each) -> CompletableFuture.completedFuture(true));
         Command command = commands.commands().get(0).subcommands().stream()
                 .filter(each -> each.name().equals("cluster|nodes"))
                 .findAny()

@@ -27,16 +27,13 @@ class KeysOfSlotTest {
     private static final int KEYS = 100;
 
     private final DefaultEventLoop loop = new DefaultEventLoop();
-    private final ClusterCommands commands = new ClusterCommands(
-            CompletableFuture::new,
-            (cache, slot, each) -> {
-                int given = 0;
-                while (given < KEYS && each.test(LONG_KEY)) {
-                    given++;
-                }
-                return CompletableFuture.completedFuture(given == KEYS);
-            },
-            false);
+    private final ClusterCommands commands = new ClusterCommands(CompletableFuture::new, (cache, slot, each) -> {
+        int given = 0;
+        while (given < KEYS && each.test(LONG_KEY)) {
+            given++;
+        }
+        return CompletableFuture.completedFuture(given == KEYS);
+    });
 
     @AfterEach
     void stop() {

@@ -1,4 +1,4 @@
-package io.murmur.security;
+package io.murmur.transport;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,13 +15,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If loading fails, the previous value stays in effect, so that a mistake disconnects no clients. Loading is then
  * retried at every poll, because a fix such as {@code chmod} changes neither size nor modification time.
+ *
+ * <p>Thread-safe. Only {@link #current} does not block.
  */
-final class FileReloader<T> {
+public final class FileReloader<T> {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileReloader.class);
 
     /** Loads the value from the files. */
-    interface Loader<T> {
+    public interface Loader<T> {
         T load() throws IOException;
     }
 
@@ -49,7 +51,7 @@ final class FileReloader<T> {
      * @param description a plural noun for log messages, such as "certificates"
      * @throws IOException if loading fails
      */
-    FileReloader(String description, List<Path> files, Loader<T> loader) throws IOException {
+    public FileReloader(String description, List<Path> files, Loader<T> loader) throws IOException {
         this.description = description;
         this.files = files;
         this.loader = loader;
@@ -58,16 +60,16 @@ final class FileReloader<T> {
         this.current = loader.load();
     }
 
-    T current() {
+    public T current() {
         return current;
     }
 
     /**
-     * Reloads the value unconditionally. Must not run concurrently with itself or {@link #refresh}.
+     * Reloads the value unconditionally.
      *
      * @throws IOException if loading fails; the previous value stays in effect
      */
-    void load() throws IOException {
+    public synchronized void load() throws IOException {
         List<FileState> states = stat();
         current = loader.load();
         lastPolled = states;
@@ -76,14 +78,21 @@ final class FileReloader<T> {
         logReload();
     }
 
-    /**
-     * Polls the files, and returns true if the value was reloaded. Performs blocking I/O and must not run concurrently.
-     */
-    boolean refresh() {
+    /** Polls the files, and returns true if the value was reloaded. */
+    public synchronized boolean refresh() {
         List<FileState> states = stat();
         boolean isStable = states.equals(lastPolled);
         lastPolled = states;
-        if (!isStable || (states.equals(lastAttempted) && failure == null)) {
+        return isStable && reloadIfChanged(states);
+    }
+
+    /** Reloads changed files without waiting for a second poll, for callers that do not poll regularly. */
+    synchronized void reloadIfChanged() {
+        reloadIfChanged(stat());
+    }
+
+    private boolean reloadIfChanged(List<FileState> states) {
+        if (states.equals(lastAttempted) && failure == null) {
             return false;
         }
         // Record the state from before loading, so that the next poll detects a concurrent change.

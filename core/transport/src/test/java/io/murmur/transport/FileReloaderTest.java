@@ -1,4 +1,4 @@
-package io.murmur.security;
+package io.murmur.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
