@@ -29,6 +29,7 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.datatypes.operation.PagedStringReplies;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -760,6 +761,13 @@ public final class Engine implements Receiver {
     /** Returns the shard that a key belongs to. */
     public EngineShard shardOf(Key key) {
         return router.shardOf(key);
+    }
+
+    /** Returns the hot-key sketch of the calling thread, which must be a shard's event loop. */
+    public HotKeySketch hotKeysOfThisLoop() {
+        EngineShard shard = router.nearestShard(0);
+        shard.loop().checkCurrent();
+        return shard.quorum().hotKeys();
     }
 
     /** Returns all shards, ordered by index. */

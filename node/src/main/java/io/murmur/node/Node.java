@@ -29,6 +29,7 @@ import io.murmur.node.http.dashboard.DashboardFiles;
 import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.inspect.ClusterInspector;
+import io.murmur.node.inspect.HotKeysQuery;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
@@ -253,7 +254,10 @@ public final class Node implements NodeView, AutoCloseable {
             server.listen(
                     acceptor,
                     loops,
-                    remote -> configuration.isExternalClient(remote) ? external : internal,
+                    remote -> new HotKeyRecorder(
+                            configuration.isExternalClient(remote) ? external : internal,
+                            engine.hotKeysOfThisLoop(),
+                            clock),
                     client -> new TopicConnection(channels, pubSub, redisCache, client));
             RespSettings respSettings = configuration.resp();
             this.resp = respSettings == null
@@ -315,7 +319,9 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     /** Registers the questions that this node answers. The HTTP port serves each at its path. */
-    private void registerQueries() {}
+    private void registerQueries() {
+        inspector.register(new HotKeysQuery(shards(), clock));
+    }
 
     @Override
     public ClusterInspector inspector() {

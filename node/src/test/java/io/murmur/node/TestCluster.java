@@ -185,6 +185,23 @@ public final class TestCluster implements AutoCloseable {
      * writes to each other. Leaves the keys {@code connected-0} to {@code connected-63} in the default cache.
      */
     public void awaitConnected() throws InterruptedException {
+        awaitLinks();
+        try (MurmurClient client = client()) {
+            Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
+            Await.until(
+                    "a write reaches every running replica",
+                    () ->
+                            IntStream.range(0, 64)
+                                    .mapToObj(key -> reachesAll(cache, "connected-" + key))
+                                    .toList()
+                                    .stream()
+                                    .map(CompletableFuture::join)
+                                    .reduce(true, Boolean::logicalAnd));
+        }
+    }
+
+    /** Waits until all running nodes are ready and connected to each other, without using any key. */
+    void awaitLinks() throws InterruptedException {
         Await.until("the nodes see each other alive", this::gossipWithUnseenNodes);
         for (Map.Entry<String, Node> node : running.entrySet()) {
             if (!node.getValue().awaitReady(20, TimeUnit.SECONDS)) {
@@ -200,18 +217,6 @@ public final class TestCluster implements AutoCloseable {
         Await.until(
                 "every shard is connected to the other nodes",
                 () -> running.keySet().stream().allMatch(this::areAllShardsConnected));
-        try (MurmurClient client = client()) {
-            Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
-            Await.until(
-                    "a write reaches every running replica",
-                    () ->
-                            IntStream.range(0, 64)
-                                    .mapToObj(key -> reachesAll(cache, "connected-" + key))
-                                    .toList()
-                                    .stream()
-                                    .map(CompletableFuture::join)
-                                    .reduce(true, Boolean::logicalAnd));
-        }
     }
 
     /**

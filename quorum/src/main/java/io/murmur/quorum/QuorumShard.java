@@ -11,6 +11,7 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Counters;
@@ -374,6 +375,11 @@ public final class QuorumShard {
         return context.slowCalls().latestFirst().stream()
                 .map(TraceRecorder::snapshot)
                 .toList();
+    }
+
+    /** Returns the sketch of this shard's event loop. The shard adds conflicts, and connections add accesses. */
+    public HotKeySketch hotKeys() {
+        return context.hotKeys();
     }
 
     /** Returns a snapshot of the counters. */

@@ -19,11 +19,13 @@ public final class KeyHash {
 
     /** Returns the hash of a key's cache, kind and bytes. */
     public static long of(Key key) {
+        return of(key.cache(), key.kind(), key.bytes());
+    }
+
+    /** Returns the hash of the key with these parts. */
+    public static long of(String cache, KeyKind kind, byte[] bytes) {
         // String.hashCode is platform-independent and cached.
-        long hash = mix(
-                ((long) key.kind().code() << Integer.SIZE) | key.bytes().length,
-                key.cache().hashCode());
-        byte[] bytes = key.bytes();
+        long hash = mix(((long) kind.code() << Integer.SIZE) | bytes.length, cache.hashCode());
         int at = 0;
         for (; at + Long.BYTES <= bytes.length; at += Long.BYTES) {
             hash = mix(hash, (long) LONGS.get(bytes, at));

@@ -135,7 +135,7 @@ public final class Server implements PeerLinks.InboundConnections {
 
     /** Binds the cluster port. Accepted connections are distributed across {@code loops}.
      *
-     * @param receivers returns the receiver for a connection's remote address
+     * @param receivers returns the receiver for a connection's remote address; called on the connection's event loop
      * @param topics creates the handler of a client's publish/subscribe requests
      */
     public void listen(

@@ -1,5 +1,6 @@
 package io.murmur.node.redis;
 
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.KeyCount;
@@ -49,6 +50,11 @@ public record NodeInfoAdapter(
     @Override
     public boolean isReady() {
         return readiness.getAsBoolean();
+    }
+
+    @Override
+    public HotKeySketch hotKeysOfThisLoop() {
+        return engine.hotKeysOfThisLoop();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.murmur.quorum.call;
 
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Counters;
@@ -42,6 +43,7 @@ public final class CallContext {
     private final AdmissionQueue transactionAdmission;
     private final SlowCalls slowCalls;
     private final TagValidator tags;
+    private final HotKeySketch hotKeys;
     private final LateAcknowledgements lateAcknowledgements;
 
     private AccessListener accessListener = AccessListener.NONE;
@@ -71,6 +73,7 @@ public final class CallContext {
         this.times = new CallTimes(environment, hybridClock, plans);
         this.clockGate = new ClockGate(environment, settings);
         this.limits = new CallLimits(settings, counters);
+        this.hotKeys = new HotKeySketch(environment.clock().monotonicNanos());
         this.tags = new TagValidator(environment, router);
         this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
         this.admission = newAdmissionQueue(16, () -> pendingCalls - pendingTransactions);
@@ -141,6 +144,10 @@ public final class CallContext {
 
     public CallLimits limits() {
         return limits;
+    }
+
+    public HotKeySketch hotKeys() {
+        return hotKeys;
     }
 
     public TagValidator tags() {

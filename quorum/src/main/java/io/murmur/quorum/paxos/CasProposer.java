@@ -496,6 +496,7 @@ final class CasProposer implements PendingOperation {
         }
         context.hybridClock().observe(version);
         context.counters().increment(QuorumCounter.CHANGE_CONFLICTS);
+        context.hotKeys().onConflict(key, context.now());
         long backoffNanos = timer.nextBackoffNanos(ballot, round.startedNanos(), deadlineNanos);
         Version priority = timer.priority();
         pause(round.isReserved() || priority != null ? 0 : backoffNanos, () -> {

@@ -30,6 +30,7 @@ final class KeyState {
     private @Nullable Cell found;
     private int holders;
     private @Nullable Cell proposed;
+    private boolean isContended;
 
     KeyState(Key key, ReplicaPlan plan, Consistency level) {
         this.key = key;
@@ -70,6 +71,13 @@ final class KeyState {
     /** Returns the failure for a set of live replicas that is not a majority. */
     Failure unavailable(int alive) {
         return new Failure.Unavailable(rule.counted(alive & acceptors, plan), rule.required(alive & acceptors, plan));
+    }
+
+    /** Notes that another operation has delayed this key. Returns false if that was already known. */
+    boolean markContended() {
+        boolean isFirst = !isContended;
+        isContended = true;
+        return isFirst;
     }
 
     /** Starts a prepare phase. */

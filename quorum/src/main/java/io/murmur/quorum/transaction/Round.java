@@ -144,6 +144,9 @@ final class Round {
             if (index >= 0 && index < sent.size()) {
                 Votes votes = sent.get((int) index);
                 onAnswered.accept(votes.key.key());
+                if (message.contention() == TransactionMessage.Contention.WAITED && inFlight.contains(votes)) {
+                    countConflict(votes);
+                }
                 count(votes, votes.key.plan().indexOf(from), reply);
             }
         }
@@ -228,7 +231,24 @@ final class Round {
         }
     }
 
+    /** Counts a conflict for each key in flight if none has made progress since the previous tick. */
+    void countStalledKeysAsConflicts() {
+        if (idleTicks > 0) {
+            inFlight.forEach(this::countConflict);
+        }
+    }
+
+    /** Counts at most one conflict for each key and attempt, although several replicas report it. */
+    private void countConflict(Votes votes) {
+        if (votes.key.markContended()) {
+            context.hotKeys().onConflict(votes.key.key(), context.now());
+        }
+    }
+
     private void giveUp(Votes votes, @Nullable Failure failure) {
+        if (failure == null) {
+            countConflict(votes);
+        }
         finish(votes);
         exchange.onNoMajority(votes.key, failure);
     }

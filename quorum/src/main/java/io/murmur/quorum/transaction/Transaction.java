@@ -228,6 +228,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
         participants.onReply(from);
         Contention contention = replies.contention();
         isBlocking |= contention == Contention.BLOCKING || contention == Contention.WOUNDED;
+        if (round != null && contention == Contention.QUEUED && locks.isWaiting()) {
+            // The wait may outlast the requests, which then get no reply from the replica.
+            round.countStalledKeysAsConflicts();
+        }
         if (round != null) {
             round.receive(
                     from, replies, contention == Contention.WAITED ? coordinator.contendedKeys()::add : key -> {});

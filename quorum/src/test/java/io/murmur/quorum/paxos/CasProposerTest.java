@@ -538,6 +538,12 @@ class CasProposerTest {
         accepts(SECOND);
         assertThat(done(0).result()).isEmpty();
         assertThat(bench.shard.statistics().get(QuorumCounter.CHANGE_CONFLICTS)).isEqualTo(1);
+        assertThat(bench.shard.hotKeys().snapshot(bench.nanos()).contended())
+                .singleElement()
+                .satisfies(contended -> {
+                    assertThat(contended.key()).isEqualTo(KEY.bytes());
+                    assertThat(contended.sum()).isOne();
+                });
     }
 
     @Test

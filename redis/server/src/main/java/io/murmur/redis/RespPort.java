@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Multimap;
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -327,6 +328,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public MasterSlots masterSlots() {
         return masterSlots;
+    }
+
+    @Override
+    public HotKeySketch hotKeysOfThisLoop() {
+        return node.hotKeysOfThisLoop();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.murmur.redis.backend;
 
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.Clock;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
@@ -47,6 +48,9 @@ public interface NodeInfo {
 
     /** Returns this node's hit, miss, expiry and eviction counts and cache sizes, by cache name. */
     CompletableFuture<Map<String, Usage>> cacheUsage();
+
+    /** Returns the hot-key sketch of the calling thread, which must be the event loop of a connection. */
+    HotKeySketch hotKeysOfThisLoop();
 
     /** Returns the number of requests in flight that this node coordinates. */
     CompletableFuture<Long> pendingRequests();

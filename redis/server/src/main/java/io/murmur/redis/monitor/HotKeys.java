@@ -1,6 +1,7 @@
 package io.murmur.redis.monitor;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.murmur.cluster.sketch.TopKeys;
 import io.murmur.model.Slots;
 import io.murmur.redis.session.ResolvedCommand;
 import java.lang.management.ManagementFactory;
@@ -13,9 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the profiler behind {@code HOTKEYS}, which finds the keys that use the most time and network traffic on
- * this node. Thread-safe.
+ * this node. It uses the tables of {@link io.murmur.cluster.sketch.HotKeySketch}, but times every command, and therefore
+ * runs only on request. Thread-safe.
  */
 public final class HotKeys {
+
+    /** As in Redis, a profile does not distinguish equal keys of different databases. */
+    private static final String ALL_CACHES = "";
 
     /**
      * The options of a profiling run.
@@ -99,9 +104,9 @@ public final class HotKeys {
             }
             sampled = sampled.plus(nanos, bytes);
             for (byte[] key : keys) {
-                byCalls.add(key, 1);
-                byTime.add(key, options.byTime() ? nanos / keys.size() : 0);
-                byBytes.add(key, options.byBytes() ? bytes / keys.size() : 0);
+                byCalls.add(ALL_CACHES, key, 1, false);
+                byTime.add(ALL_CACHES, key, options.byTime() ? nanos / keys.size() : 0, false);
+                byBytes.add(ALL_CACHES, key, options.byBytes() ? bytes / keys.size() : 0, false);
             }
         }
     }
@@ -180,13 +185,13 @@ public final class HotKeys {
                         last.all,
                         last.selected,
                         last.sampled,
-                        last.byTime.top(last.options.count()),
-                        last.byBytes.top(last.options.count()));
+                        last.byTime.highestFirst().limit(last.options.count()).toList(),
+                        last.byBytes.highestFirst().limit(last.options.count()).toList());
     }
 
     /** Returns the approximate number of sampled commands that accessed a key, or -1 if there is no profiling run. */
     public synchronized long calls(byte[] key) {
-        return profile == null ? -1 : profile.byCalls.sum(key);
+        return profile == null ? -1 : profile.byCalls.sum(ALL_CACHES, key);
     }
 
     /**
@@ -195,9 +200,7 @@ public final class HotKeys {
      * @param bytes the combined size of the request and the reply
      */
     public void add(ResolvedCommand command, long nanos, long bytes) {
-        // OBJECT FREQ does not count as an access, because redis-cli --hotkeys sends it for every key.
-        boolean isAccess = isActive && !command.command().name().equals("object|freq");
-        List<byte[]> keys = isAccess ? command.keyArguments() : List.of();
+        List<byte[]> keys = isActive && KeyAccesses.isAccess(command) ? command.keyArguments() : List.of();
         if (!keys.isEmpty()) {
             add(keys, nanos, bytes);
         }

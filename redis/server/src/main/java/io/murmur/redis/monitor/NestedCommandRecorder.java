@@ -31,6 +31,7 @@ final class NestedCommandRecorder implements CommandRecorder {
     private final Statistics statistics;
     private final IdentityHashMap<Command, Count> counts = new IdentityHashMap<>(4);
     private final List<Recorded> recorded = new ArrayList<>();
+    private final KeyAccesses scriptAccesses = new KeyAccesses();
 
     NestedCommandRecorder(Statistics statistics, ClientSession session) {
         this.session = session;
@@ -40,6 +41,10 @@ final class NestedCommandRecorder implements CommandRecorder {
     @Override
     public void add(ResolvedCommand command, boolean isFromScript, long durationNanos, Reply reply) {
         Count count = counts.computeIfAbsent(command.command(), first -> new Count());
+        if (isFromScript) {
+            // The keys of a transaction's commands were counted when they were queued.
+            scriptAccesses.add(command);
+        }
         count.calls++;
         count.nanos += durationNanos;
         count.failures += reply instanceof Reply.Failed ? 1 : 0;
@@ -51,6 +56,7 @@ final class NestedCommandRecorder implements CommandRecorder {
 
     @Override
     public void publish() {
+        scriptAccesses.publish(session.connection().hotKeys());
         counts.forEach((command, count) -> statistics.of(command).record(count.calls, count.nanos, count.failures));
         CommandObserver observer = statistics.observer();
         for (Recorded each : recorded) {

@@ -8,6 +8,7 @@
  *   <li>{@link io.murmur.redis.monitor.CommandObserver} passes commands on to the tools that want them:
  *       {@link io.murmur.redis.monitor.SlowLog}, {@link io.murmur.redis.monitor.LatencyMonitor},
  *       {@link io.murmur.redis.monitor.Monitors} and {@link io.murmur.redis.monitor.HotKeys}.
+ *   <li>{@link io.murmur.redis.monitor.KeyAccesses} counts the keys of all commands in the hot-key sketch.
  *   <li>{@link io.murmur.redis.monitor.AclLog} records rejected commands and logins.
  * </ul>
  */

@@ -1,6 +1,8 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.redis.monitor.CommandObserver;
+import io.murmur.redis.monitor.KeyAccesses;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
@@ -17,6 +19,7 @@ final class CommandTimer {
     private final Statistics statistics;
     private final CommandObserver observer;
     private final ClientSession session;
+    private final HotKeySketch hotKeys;
     private long lastNanos = System.nanoTime();
     /** The last command of the current batch, or null if the batch is empty. */
     private @Nullable ResolvedCommand lastInBatch;
@@ -39,6 +42,7 @@ final class CommandTimer {
         this.statistics = statistics;
         this.observer = statistics.observer();
         this.session = session;
+        this.hotKeys = session.connection().hotKeys();
     }
 
     /** Returns the most recent {@link System#nanoTime} reading. */
@@ -63,6 +67,7 @@ final class CommandTimer {
         if (lastInBatch != null && !next.command().equals(lastInBatch.command())) {
             endBatch();
         }
+        KeyAccesses.count(next, hotKeys, lastNanos);
         isQueued = session.transaction().shouldQueue(next.command());
         if (isMonitored && !isQueued) {
             publishToMonitors(next, false);

@@ -1,6 +1,7 @@
 package io.murmur.redis.server;
 
 import io.murmur.cluster.Requester;
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -79,6 +80,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final CommandPipeline pipeline;
     private final CommandBatcher batcher;
     private final CommandTimer commandTimer;
+    private final HotKeySketch hotKeys;
     private @Nullable ResolvedCommand waiting;
     private @Nullable ScheduledFuture<?> deadline;
     /** The end time of the last process pause after which the client was checked for a disconnect. */
@@ -155,6 +157,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.isClusterMode = isClusterMode;
         this.nanoTime = nanoTime;
         this.quietSinceNanos = nanoTime.getAsLong();
+        this.hotKeys = server.host().hotKeysOfThisLoop();
         this.session = new ClientSession(id, channel.eventLoop(), server.host().cache(), this);
         session.setDefaultLevels(server.host().levels());
         this.requests = new RequestStream(
@@ -577,6 +580,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (!isClosed && channel.isActive()) {
             replies.push(message, session.protocol());
         }
+    }
+
+    @Override
+    public HotKeySketch hotKeys() {
+        return hotKeys;
     }
 
     @Override

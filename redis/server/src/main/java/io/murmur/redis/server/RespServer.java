@@ -1,6 +1,7 @@
 package io.murmur.redis.server;
 
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.redis.backend.ChangeBackend;
@@ -123,6 +124,9 @@ public final class RespServer implements Clients {
         default CacheSettings cacheOf(ClientSession session, byte[] key) {
             return session.cache();
         }
+
+        /** Returns the hot-key sketch of the calling thread, which must be the event loop of a connection. */
+        HotKeySketch hotKeysOfThisLoop();
 
         /** Returns the slots of which this node is the master. */
         MasterSlots masterSlots();

@@ -1,5 +1,6 @@
 package io.murmur.redis.session;
 
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
@@ -68,6 +69,9 @@ public final class ClientSession {
          * @param nowNanos a {@link System#nanoTime} reading
          */
         boolean isAbandoned(long nowNanos);
+
+        /** Returns the hot-key sketch of the connection's event loop. Use it only on that loop. */
+        HotKeySketch hotKeys();
 
         /** Sends a push message between replies. Call it on the event loop. */
         void push(Reply message);

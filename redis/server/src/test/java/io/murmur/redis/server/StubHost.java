@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.redis.backend.ChangeBackend;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A ready node with one cache, in one region. */
 class StubHost implements RespServer.Host {
 
+    private final HotKeySketch hotKeys = new HotKeySketch(System.nanoTime());
     private final Keyspace keyspace;
     private @Nullable Long isolationNanos;
     private final Channels channels = new Channels(message -> {});
@@ -95,5 +97,10 @@ class StubHost implements RespServer.Host {
     @Override
     public @Nullable String notReadyBecause() {
         return null;
+    }
+
+    @Override
+    public HotKeySketch hotKeysOfThisLoop() {
+        return hotKeys;
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.redis.session;
 
+import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A no-op connection for tests that need a session without a socket. */
 public class StubConnection implements ClientSession.Connection {
+
+    private final HotKeySketch hotKeys = new HotKeySketch(System.nanoTime());
 
     @Override
     public void closeAfterReplies() {}
@@ -104,5 +107,10 @@ public class StubConnection implements ClientSession.Connection {
     @Override
     public boolean isAbandoned(long nowNanos) {
         return false;
+    }
+
+    @Override
+    public HotKeySketch hotKeys() {
+        return hotKeys;
     }
 }

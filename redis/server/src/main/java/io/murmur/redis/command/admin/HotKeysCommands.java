@@ -2,6 +2,7 @@ package io.murmur.redis.command.admin;
 
 import static io.murmur.redis.resp.CommandException.check;
 
+import io.murmur.cluster.sketch.TopKeys;
 import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
@@ -9,7 +10,6 @@ import io.murmur.redis.monitor.HotKeys;
 import io.murmur.redis.monitor.HotKeys.ProfileOptions;
 import io.murmur.redis.monitor.HotKeys.Report;
 import io.murmur.redis.monitor.Statistics;
-import io.murmur.redis.monitor.TopKeys;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;

@@ -304,11 +304,12 @@ public final class TransactionCommands implements CommandGroup {
 
         @Override
         public Optional<List<Reply>> run(StagedKeyspace staged) {
-            boolean isUnchanged = watched.entrySet().stream()
-                    .allMatch(each ->
-                            each.getValue().matches(Keyspace.withoutInlinePages(staged.currentCell(each.getKey()))));
-            if (!isUnchanged) {
-                return Optional.empty();
+            for (Map.Entry<Key, KeySnapshot> each : watched.entrySet()) {
+                if (!each.getValue().matches(Keyspace.withoutInlinePages(staged.currentCell(each.getKey())))) {
+                    staged.afterCommit(
+                            () -> session.connection().hotKeys().onConflict(each.getKey(), System.nanoTime()));
+                    return Optional.empty();
+                }
             }
             List<Reply> replies = new ArrayList<>(commands.size());
             long bytes = 0;
