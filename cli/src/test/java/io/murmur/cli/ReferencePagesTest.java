@@ -31,8 +31,8 @@ class ReferencePagesTest {
     private static final Pattern METRIC = Pattern.compile("(?m)^# HELP (\\S+) (.+)\\n# TYPE \\1 (\\w+)$");
 
     /** One metric from each group that is exported only after its first sample. */
-    private static final List<String> LAZY_METRICS =
-            List.of("murmur_cache_entries", "murmur_resp_command_seconds", "murmur_resp_errors_total");
+    private static final List<String> LAZY_METRICS = List.of(
+            "murmur_cache_entries", "murmur_data_keys", "murmur_resp_command_seconds", "murmur_resp_errors_total");
 
     @Test
     void configurationPageMatchesSettings() throws IOException {

@@ -36,6 +36,7 @@ import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.datatypes.waiting.KeyWatcher;
 import io.murmur.engine.EngineEnvironment.ControlEnvironment;
 import io.murmur.engine.clock.ClockMonitor;
+import io.murmur.engine.survey.DataSurvey;
 import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.RingConsensus;
@@ -107,6 +108,7 @@ public final class Engine implements Receiver {
     private final List<EngineShard> shards = new ArrayList<>();
     private final ShardRouter router;
     private final KeyCountEstimator keyCountEstimator;
+    private final DataSurvey survey;
     private final Cleanup cleanup;
     private final PageStore pages;
     private final @Nullable Membership membership;
@@ -185,6 +187,7 @@ public final class Engine implements Receiver {
             shard.quorum().setRouter(testHooks.router(router.from(shard)));
             shard.quorum().setClearListener(this::onPartitionCleared);
         }
+        this.survey = new DataSurvey(shards.stream().map(EngineShard::survey).toList(), this::ring);
         this.membership = environment.control().ring() == null ? membership(environment, testHooks, ringStore) : null;
 
         if (storedRing != null) {
@@ -756,6 +759,16 @@ public final class Engine implements Receiver {
     /** Like {@link #keyCounts()}, for the partitions that consist of the given slots. The set must not change. */
     public CompletableFuture<Map<String, KeyCount>> keyCounts(BitSet slots) {
         return keyCountEstimator.counts(slots);
+    }
+
+    /** Returns the survey of the size, the queues and the locks of the data. */
+    public DataSurvey survey() {
+        return survey;
+    }
+
+    /** Returns {@link ChangeJournals#ends}. The future completes on the control thread. */
+    public CompletableFuture<Map<Long, Long>> journalEnds() {
+        return CompletableFuture.supplyAsync(journals::ends, control);
     }
 
     /** Returns the shard that a key belongs to. */

@@ -29,6 +29,8 @@ import io.murmur.datatypes.waiting.KeyWatcher;
 import io.murmur.engine.EngineEnvironment.ShardEnvironment;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.engine.clock.ClockMonitor;
+import io.murmur.engine.survey.ShardSurvey;
+import io.murmur.engine.survey.SurveyEnvironment;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
@@ -78,6 +80,7 @@ public final class EngineShard {
     private final CommitCoordinator commits;
     private final PreviewCoordinator previews;
     private final KeyWatcher watcher;
+    private final ShardSurvey survey;
     private final SyncShard sync;
     private final ShardHints hints;
     private final ReplicaInspector replicaInspector;
@@ -155,6 +158,15 @@ public final class EngineShard {
         this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares, EmptyQueues::isUnused);
         this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
         this.watcher = new KeyWatcher(quorumEnvironment, quorumSettings.caches(), quorum.plans(), waiters);
+        this.survey = new ShardSurvey(new SurveyEnvironment(
+                self,
+                loop,
+                clock,
+                storage,
+                pages,
+                quorumSettings.caches(),
+                liveness,
+                quorumSettings::handlesPartition));
         this.sync = new SyncShard(
                 new SyncEnvironment(
                         self,
@@ -178,6 +190,7 @@ public final class EngineShard {
                                                 .and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())
                                                 .and(watcher)
+                                                .and(survey.observer())
                                                 .and(testHooks.reportObserver(cache.changeReporter())))),
                         shardEnvironment.liveness(),
                         shardEnvironment.random(),
@@ -300,6 +313,10 @@ public final class EngineShard {
 
     PreviewCoordinator previews() {
         return previews;
+    }
+
+    ShardSurvey survey() {
+        return survey;
     }
 
     KeyWatcher watcher() {

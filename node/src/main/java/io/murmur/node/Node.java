@@ -30,6 +30,8 @@ import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.inspect.HotKeysQuery;
+import io.murmur.node.inspect.QueuesQuery;
+import io.murmur.node.inspect.SpaceQuery;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
@@ -321,6 +323,8 @@ public final class Node implements NodeView, AutoCloseable {
     /** Registers the questions that this node answers. The HTTP port serves each at its path. */
     private void registerQueries() {
         inspector.register(new HotKeysQuery(shards(), clock));
+        inspector.register(new SpaceQuery(engine, caches));
+        inspector.register(new QueuesQuery(engine, server.leaseClients()::claimsByClient));
     }
 
     @Override

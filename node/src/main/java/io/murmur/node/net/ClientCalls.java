@@ -40,6 +40,8 @@ final class ClientCalls {
     private final int protocol;
     private final MemoryReservation memory;
     private final TopicConnection topics;
+    private final LeaseClients leases;
+    private final String description;
     /** Consecutive reads, buffered so that their cells can be prefetched into the CPU cache together. */
     private final List<ClientRequest.Get> readBatch = new ArrayList<>(MAX_READ_BATCH);
 
@@ -55,11 +57,14 @@ final class ClientCalls {
             Channel channel,
             Outbox outbox,
             int protocol,
+            String description,
             Function<ClientBuffers.Account, TopicConnection> topics) {
         this.receiver = receiver;
         this.channel = channel;
         this.outbox = outbox;
         this.protocol = protocol;
+        this.description = description;
+        this.leases = server.leaseClients();
         this.memory = server.memoryShare(channel.eventLoop(), new MemoryListener());
         this.topics = topics.apply(server.buffers().register(channel, this::bufferedBytes));
     }
@@ -187,6 +192,7 @@ final class ClientCalls {
             inFlight--;
             inFlightBytes -= bytes;
             memory.releaseCompleted(bytes, System.nanoTime() - arrivalNanos);
+            leases.onReply(request, response, description);
             reply(mergeReply.apply(response));
         };
         if (request instanceof ClientRequest.PubSub pubSub) {

@@ -85,6 +85,7 @@ public final class Server implements PeerLinks.InboundConnections {
     private final Set<ServerConnection> connections = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, Deque<ServerConnection>> peerConnections = new ConcurrentHashMap<>();
     private final LongAdder malformed = new LongAdder();
+    private final LeaseClients leaseClients = new LeaseClients();
     private final LongAdder clusterMismatches = new LongAdder();
     private @Nullable Channel serverChannel;
     private volatile boolean draining;
@@ -131,6 +132,11 @@ public final class Server implements PeerLinks.InboundConnections {
         this.descriptors = descriptors;
         this.acceptLimit = new AcceptLimit(() -> descriptors.nativeConnections() + descriptors.peerConnections());
         this.rejectionLog = new RejectionLog(LOG, clock::monotonicNanos);
+    }
+
+    /** Returns the clients that have obtained leases through this node. */
+    public LeaseClients leaseClients() {
+        return leaseClients;
     }
 
     /** Binds the cluster port. Accepted connections are distributed across {@code loops}.

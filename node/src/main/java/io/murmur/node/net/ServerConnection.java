@@ -1,5 +1,6 @@
 package io.murmur.node.net;
 
+import com.google.common.base.Ascii;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -50,6 +51,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     /** As long as a connecting node waits. Its repeated attempts would make a slow node still slower. */
     private static final long HANDSHAKE_TIMEOUT_SECONDS = 10;
+
+    private static final int MAX_DESCRIBED_NAME_LENGTH = 64;
 
     private final Server server;
     private final Receiver receiver;
@@ -328,6 +331,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                     ctx.channel(),
                     Objects.requireNonNull(outbox),
                     welcome.protocol(),
+                    describeClient(ctx.channel()),
                     account -> topics.apply(
                             new TopicConnection.Client(ctx.channel().eventLoop(), account, () -> user)));
             calls = clientCalls;
@@ -354,6 +358,11 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                     .opened(new InsecureClients.Client(protocol, Addresses.host(accepted), name, lacksTls, lacksLogin));
             accepted.closeFuture().addListener(closed -> onClosed.run());
         }
+    }
+
+    private String describeClient(Channel client) {
+        return Ascii.truncate(name, MAX_DESCRIBED_NAME_LENGTH, "...") + " at " + Addresses.text(client.remoteAddress())
+                + (user == null ? "" : " as " + user.name());
     }
 
     /** Closes the connection after the remote side has rejected this node as belonging to another cluster. */

@@ -42,7 +42,7 @@ final class LeaseTable {
     private static final int MAX_CANCELLED = 32;
 
     /** Keeps tokens below 2^53, so that they are exact in JSON and Lua. */
-    private static final long TOKENS_PER_MILLI = 1000;
+    static final long TOKENS_PER_MILLI = 1000;
 
     private static final long QUEUED = 0;
     private static final byte FORMAT = 1;
@@ -79,6 +79,20 @@ final class LeaseTable {
         claims.values()
                 .removeIf(
                         claim -> now.nanos() - observe(claim) >= TimeUnit.MILLISECONDS.toNanos(claim.timeoutMillis()));
+    }
+
+    /** Returns the claims of a record that has not changed for {@code unchangedMillis}, unless they have timed out. */
+    static LeaseSnapshot snapshot(byte[] stored, long unchangedMillis) {
+        LeaseTable table = new LeaseTable(null, new CoordinatorTime(0, 0, 0));
+        table.decode(new WireReader(stored, 1, stored.length));
+        table.claims.values().removeIf(claim -> unchangedMillis >= claim.timeoutMillis());
+        List<LeaseSnapshot.Lease> holders = new ArrayList<>();
+        table.claims.forEach((id, claim) -> {
+            if (claim.token() != QUEUED) {
+                holders.add(new LeaseSnapshot.Lease(id, claim.permits(), claim.token()));
+            }
+        });
+        return new LeaseSnapshot(holders, table.claims.size() - holders.size());
     }
 
     /** Records that this coordinator has seen the claim, and returns when it first did. */

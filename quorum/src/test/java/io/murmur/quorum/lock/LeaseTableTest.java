@@ -7,6 +7,7 @@ import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.ReleaseLease;
 import io.murmur.protocol.lock.Permits;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,18 @@ class LeaseTableTest {
             release(claim);
         }
         assertThat(expiresAtMillis).isEqualTo(last / 1000 + LeaseTable.IDLE_RETENTION.toMillis());
+    }
+
+    @Test
+    void snapshotOmitsTheClaimsThatHaveTimedOut() {
+        long token = acquire(1, 1, 1, 0).result().value();
+        acquire(2, 1, 1, 100);
+        byte[] record = Objects.requireNonNull(stored);
+        List<LeaseSnapshot.Lease> holders = List.of(new LeaseSnapshot.Lease(1, 1, token));
+
+        assertThat(LeaseTable.snapshot(record, 0)).isEqualTo(new LeaseSnapshot(holders, 1));
+        assertThat(LeaseTable.snapshot(record, LEASE_MILLIS - 1)).isEqualTo(new LeaseSnapshot(holders, 0));
+        assertThat(LeaseTable.snapshot(record, LEASE_MILLIS).holders()).isEmpty();
     }
 
     @Test

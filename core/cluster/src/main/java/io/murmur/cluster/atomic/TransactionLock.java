@@ -67,6 +67,15 @@ public record TransactionLock(
                 in.remaining() == 0 ? null : in.readText(Member.MAX_TEXT_BYTES));
     }
 
+    /**
+     * Returns a cell's unexpired value, or null if it has none. For an intent, returns the value before the transaction,
+     * which may have committed since. That suffices for statistics.
+     */
+    public static Cell.@Nullable Live visibleBefore(@Nullable Cell cell, long wallMillis) {
+        TransactionLock intent = of(cell);
+        return Cell.visible(intent == null ? cell : intent.previous, wallMillis);
+    }
+
     public TypedValue value() {
         WireWriter out = new WireWriter();
         CellCodec.writeVersion(out, transactionId);

@@ -38,6 +38,12 @@ public record ConsumerStateEntry<T>(Key key, Function<List<String>, T> fromLines
                 key(cache, GROUP + " " + name), ConsumerGroupState::parse, ConsumerGroupState::lines);
     }
 
+    /** Returns the name of the consumer group whose state has this key, or null for any other key. */
+    public static @Nullable String groupOf(Key key) {
+        String text = key.kind() == KeyKind.CONSUMER_STATE ? new String(key.bytes(), StandardCharsets.UTF_8) : "";
+        return text.startsWith(GROUP + " ") ? text.substring(GROUP.length() + 1) : null;
+    }
+
     /** Returns the entry that lists the keys for which write-behind failed. */
     public static ConsumerStateEntry<List<WriteBehindRetry>> setAside(String cache) {
         return new ConsumerStateEntry<>(

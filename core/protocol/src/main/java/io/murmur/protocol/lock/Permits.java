@@ -29,17 +29,19 @@ public final class Permits {
     /** Maximum number of permits of a semaphore in cluster version 4. */
     private static final int MAX_V4_PERMITS = 1000;
 
+    private static final String LOCK_PREFIX = "lock:";
+    private static final String READ_WRITE_LOCK_PREFIX = "read-write-lock:";
     private static final String LIMITER_PREFIX = "limiter:";
     private static final byte[] LIMITER_PREFIX_BYTES = LIMITER_PREFIX.getBytes(StandardCharsets.UTF_8);
 
     private Permits() {}
 
     public static Key lockKey(String name) {
-        return key("lock:", name);
+        return key(LOCK_PREFIX, name);
     }
 
     public static Key readWriteLockKey(String name) {
-        return key("read-write-lock:", name);
+        return key(READ_WRITE_LOCK_PREFIX, name);
     }
 
     public static Key semaphoreKey(String name) {
@@ -55,6 +57,20 @@ public final class Permits {
             throw new IllegalArgumentException("name must not be empty");
         }
         return Key.of(Caches.LOCKS, prefix + name);
+    }
+
+    /** Returns whether the key belongs to a lock, a read-write lock or a semaphore. */
+    public static boolean hasLeases(Key key) {
+        return key.cache().equals(Caches.LOCKS) && !isLimiter(key);
+    }
+
+    /** Returns what a lease of some permits holds: a lock, read-lock, write-lock or semaphore. */
+    public static String describe(Key key, int permits) {
+        String text = new String(key.bytes(), StandardCharsets.UTF_8);
+        if (text.startsWith(READ_WRITE_LOCK_PREFIX)) {
+            return permits == READ_WRITE_PERMITS ? "write-lock" : "read-lock";
+        }
+        return text.startsWith(LOCK_PREFIX) ? "lock" : "semaphore";
     }
 
     /** Returns whether the key is of the right kind for the operation, and all parameters are in range. */

@@ -13,6 +13,7 @@ import io.murmur.protocol.feed.ConsumerGroupState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
@@ -51,6 +52,11 @@ final class ChangeJournal implements ChangeTracker.Listener {
         this.cache = cache;
         this.clock = clock;
         this.log = new ChangeLog<>(random, MAX_RETAINED_BYTES, JournalEntry::key, this::markDelivered);
+    }
+
+    /** Returns the id, and the position after the newest entry. */
+    Map.Entry<Long, Long> end() {
+        return Map.entry(log.id(), log.end());
     }
 
     /** Starts serving consumers. Called once the tracker receives every change. */

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Serves change-feed consumers from one {@link ChangeJournal} per cache. A journal is created by the first poll and
@@ -90,6 +91,13 @@ public final class ChangeJournals {
         } else {
             callback.accept(journal.poll(request, ReportedReads.Values.NONE));
         }
+    }
+
+    /** Returns the position after the newest entry of each journal, by the journal's id. */
+    public Map<Long, Long> ends() {
+        return feeds.values().stream()
+                .map(feed -> feed.journal.end())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
     }
 
     private void closeWhenIdle(String cache, Feed feed) {

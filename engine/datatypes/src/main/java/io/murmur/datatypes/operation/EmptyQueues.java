@@ -6,7 +6,6 @@ import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.StoredRoot;
-import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 
 /** Recognizes the queues that eviction may remove. Thread-safe. */
@@ -26,9 +25,7 @@ public final class EmptyQueues {
             return false;
         }
         try {
-            EntryStream stream = EntryStream.of(cell, wallMillis, new MemoryPages(TreeShape.DEFAULT, () -> {
-                throw new IllegalStateException("reading a queue creates no collection");
-            }));
+            EntryStream stream = EntryStream.of(cell, wallMillis, MemoryPages.none());
             boolean isIdle = Long.compareUnsigned(stream.lastId().millis(), wallMillis - MIN_IDLE_MILLIS) <= 0;
             ConsumerGroup workers = isIdle && stream.length() == 0 ? stream.group(QueueOperations.GROUP) : null;
             return workers != null

@@ -70,6 +70,11 @@ public final class DelayedEntries {
         return size() == 0 || stream.isOutOfIds() ? 0 : section().countBefore(new StreamId(nowMillis + 1, 0));
     }
 
+    /** Returns the earliest due time. There must be an entry. */
+    public long firstDueMillis() {
+        return section().idAt(0).millis();
+    }
+
     /** Returns the first due time after {@code nowMillis}, or {@link Long#MAX_VALUE} if there is none. */
     public long nextDueMillis(long nowMillis) {
         long due = dueCount(nowMillis);

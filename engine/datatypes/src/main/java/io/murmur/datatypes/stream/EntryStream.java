@@ -360,7 +360,13 @@ public final class EntryStream implements StoredCollection {
 
     /** Returns all groups, ordered by name. */
     public List<ConsumerGroup> groups() {
-        return section(GROUPS).all((name, position) -> ConsumerGroup.decode(this, name, position));
+        return groups(0, Long.MAX_VALUE);
+    }
+
+    /** Returns at most {@code limit} of the {@link #groups()}, from an index. */
+    public List<ConsumerGroup> groups(long from, long limit) {
+        return section(GROUPS)
+                .range(from, groupCount(), limit, (name, position) -> ConsumerGroup.decode(this, name, position));
     }
 
     public long groupCount() {

@@ -18,6 +18,13 @@ public final class MemoryPages implements PageContext {
         this.ids = ids;
     }
 
+    /** Returns a context without pages, for reading what a root itself contains. */
+    public static MemoryPages none() {
+        return new MemoryPages(TreeShape.DEFAULT, () -> {
+            throw new IllegalStateException("reading a root creates no collection");
+        });
+    }
+
     @Override
     public TreeShape shape() {
         return shape;

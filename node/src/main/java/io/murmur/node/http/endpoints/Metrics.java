@@ -68,7 +68,7 @@ final class Metrics implements HttpEndpointGroup {
             int damagedSlots,
             Map<String, CacheUsage> caches) {}
 
-    private record NodeSample(List<Sample> samples, Health health) {}
+    private record NodeSample(List<Sample> samples, Health health, SurveyMetrics survey) {}
 
     @Override
     public void addTo(Routes routes) {
@@ -76,8 +76,11 @@ final class Metrics implements HttpEndpointGroup {
     }
 
     private CompletableFuture<Response> scrape() {
-        return EngineShard.queryAll(node.shards(), this::sample)
-                .thenCombine(node.readiness().health(health -> health), NodeSample::new)
+        return SurveyMetrics.collect(node.engine().survey())
+                .thenCompose(survey -> EngineShard.queryAll(node.shards(), this::sample)
+                        .thenCombine(
+                                node.readiness().health(health -> health),
+                                (samples, health) -> new NodeSample(samples, health, survey)))
                 .thenCombineAsync(node.engine().queryCluster(ClusterView::endpoints), this::render, node.httpWorker());
     }
 
@@ -121,6 +124,7 @@ final class Metrics implements HttpEndpointGroup {
         scrape.gauge(
                 "murmur_disk_free_bytes", "Usable space on the data directory's file system.", data.getUsableSpace());
         caches(scrape, samples);
+        nodeSample.survey().write(scrape, node.caches().names());
         scrape.gauge(
                 "murmur_store_damaged_slots",
                 "Slots (of 16384) that lost data to a damaged file and await a rebuild.",

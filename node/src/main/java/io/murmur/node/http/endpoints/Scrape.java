@@ -76,6 +76,13 @@ final class Scrape {
         metrics.metricSnapshot(gauge.build());
     }
 
+    /** Adds a gauge with one sample for each set of labels. */
+    void gauge(String name, String help, Map<Labels, Double> values) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
+        values.forEach((labels, value) -> gauge.dataPoint(gaugePoint(labels, value)));
+        metrics.metricSnapshot(gauge.build());
+    }
+
     private static GaugeDataPointSnapshot gaugePoint(Labels labels, double value) {
         return GaugeDataPointSnapshot.builder().labels(labels).value(value).build();
     }

@@ -1,0 +1,31 @@
+package io.murmur.engine.survey;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one key has shown: at least one queue, or a lock.
+ *
+ * @param queues the most urgent first
+ * @param ends the ends of a list, if they have been read
+ */
+record Finding(
+        List<QueueStatus> queues,
+        @Nullable LockStatus lock,
+        @Nullable ListEnds ends) {
+
+    /** Orders the findings of one {@link WatchedKind}. */
+    static final Comparator<Finding> MOST_URGENT_FIRST = (first, second) -> first.lock != null && second.lock != null
+            ? LockStatus.MOST_URGENT_FIRST.compare(first.lock, second.lock)
+            : QueueStatus.MOST_URGENT_FIRST.compare(first.queues.getFirst(), second.queues.getFirst());
+
+    static Optional<Finding> of(List<QueueStatus> queues) {
+        return queues.isEmpty() ? Optional.empty() : Optional.of(new Finding(queues, null, null));
+    }
+
+    static Finding of(LockStatus lock) {
+        return new Finding(List.of(), lock, null);
+    }
+}

@@ -1,0 +1,89 @@
+package io.murmur.engine.survey;
+
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.engine.survey.SpaceSummary.CacheSpace;
+import io.murmur.engine.survey.SpaceSummary.LargeKey;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Cell;
+import io.murmur.model.DataType;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Builds a {@link SpaceSummary} from the entries of a scan, in bounded memory. Not thread-safe. */
+final class SpaceTally {
+
+    private final Map<String, CacheSpace> caches = new HashMap<>();
+    private final PriorityQueue<LargeKey> largest = new PriorityQueue<>(Comparator.comparingLong(LargeKey::bytes));
+    private final PrefixCounts prefixes = new PrefixCounts();
+    private int scannedPartitions;
+
+    /** Adds an unexpired entry that is not a transaction's intent. A placeholder takes space, but is not a key. */
+    void add(Key key, Cell.Live cell, long nowMillis) {
+        TypedValue value = cell.value();
+        long bytes = CacheSizeLimit.bytesOf(key, cell) + Math.max(0, value.totalBytes() - value.length());
+        if (value.isPlaceholder()) {
+            caches.merge(key.cache(), new CacheSpace(0, bytes, 0, 0), CacheSpace::plus);
+            return;
+        }
+        caches.merge(key.cache(), new CacheSpace(1, bytes, bytes, 0), CacheSpace::plus);
+        prefixes.add(key, bytes);
+        if (largest.size() == SpaceSummary.MAX_LARGEST) {
+            if (bytes <= largest.element().bytes()) {
+                return;
+            }
+            largest.remove();
+        }
+        DataType type = value.isCollection() ? DataType.of(value) : DataType.STRING;
+        largest.add(new LargeKey(key.cache(), key.bytes(), type.redisName(), bytes, elements(type, cell, nowMillis)));
+    }
+
+    private static @Nullable Long elements(DataType type, Cell.Live cell, long nowMillis) {
+        StoredCollection.Decoder<? extends StoredCollection> decoder = switch (type) {
+            case STRING -> null;
+            case HASH -> HashFields::of;
+            case SET -> MemberSet::of;
+            case SORTED_SET -> ScoredMembers::of;
+            case LIST -> ElementList::of;
+            case STREAM -> EntryStream::of;
+        };
+        try {
+            return decoder == null
+                    ? null
+                    : Long.valueOf(
+                            decoder.of(cell, nowMillis, MemoryPages.none()).size());
+        } catch (RuntimeException missingPagesOrMalformed) {
+            return null;
+        }
+    }
+
+    /**
+     * Records that a partition has been read completely.
+     *
+     * @param missedCaches the caches of which this node is not a replica in that partition
+     */
+    void endPartition(Collection<String> missedCaches) {
+        scannedPartitions++;
+        missedCaches.forEach(cache -> caches.merge(cache, new CacheSpace(0, 0, 0, 1), CacheSpace::plus));
+    }
+
+    int scannedPartitions() {
+        return scannedPartitions;
+    }
+
+    SpaceSummary summary() {
+        return new SpaceSummary(scannedPartitions, Map.copyOf(caches), List.copyOf(largest), prefixes.prefixes());
+    }
+}
