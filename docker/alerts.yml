@@ -109,3 +109,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has kept data that it no longer owns for two hours"
           runbook: docs/guides/alerts.md#murmurcleanupstalled
+      - alert: MurmurQueueBehind
+        expr: max by (job, namespace, cache, kind) (murmur_queue_oldest_age_seconds{kind!="list"}) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A {{ $labels.kind }} in the cache {{ $labels.cache }} is more than five minutes behind"
+          runbook: docs/guides/alerts.md#murmurqueuebehind

@@ -203,13 +203,16 @@ class DataSurveyTest {
             JsonNode locks = await(
                             () -> Http.getJson(cluster.node("b"), "/inspect/queues"),
                             json -> json.at("/locks/0/waiters").asInt() == 1
-                                    && json.path("locks").size() == 4)
+                                    && json.path("locks").size() == 4
+                                    && row(json.path("locks"), "kind", "semaphore")
+                                                    .path("holders")
+                                                    .size()
+                                            == 2)
                     .path("locks");
 
             assertThat(fields(locks.get(0), "key", "kind", "href")).isEqualTo("lock:invoice lock -");
             assertThat(locks.at("/0/holders/0").asText())
                     .matches("billing at 127.0.0.1:\\d+, token " + lock.fencingToken());
-            assertThat(row(locks, "kind", "semaphore").path("holders")).hasSize(2);
             assertThat(fields(row(locks, "kind", "write-lock"), "key", "waiters"))
                     .isEqualTo("read-write-lock:catalog 0");
             assertThat(row(locks, "key", "export").at("/holders/0").asText()).isEqualTo(redissonHolder);

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one key has shown: at least one queue, or a lock.
+ * The result of reading one key: at least one queue, or a lock.
  *
  * @param queues the most urgent first
  * @param ends the ends of a list, if they have been read

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the most urgent queues and locks of one shard. Writes only note their keys. A refresh reads these keys and the
- * known ones, so its cost does not depend on the size of the data. Scans supply the keys that nobody writes. Confined to
+ * known ones, so its cost does not depend on the size of the data. Scans supply the keys without writes. Confined to
  * the shard's thread.
  */
 final class QueueMonitor implements CellObserver {
