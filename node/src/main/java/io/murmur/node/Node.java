@@ -54,6 +54,7 @@ import io.murmur.redis.pubsub.NodeKeyEvents;
 import io.murmur.redis.server.RespServer;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
+import io.murmur.security.audit.AuditLog;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.GenerationHistory;
@@ -166,6 +167,7 @@ public final class Node implements NodeView, AutoCloseable {
             if (security != null) {
                 teardown.add(security::close);
             }
+            AuditLog audit = AuditLogs.open(configuration, security, clock::wallMillis, teardown);
             Rejoin rejoin = new Rejoin(configuration, disk, clock, fatal);
             rejoin.prepareDirectory();
             this.self = NodeIdFile.loadOrCreate(disk);
@@ -211,6 +213,7 @@ public final class Node implements NodeView, AutoCloseable {
                     () -> Objects.requireNonNullElse(control.notServingReason(), ""),
                     control::verifyIdentity,
                     security,
+                    audit,
                     requestBytes,
                     clientBuffers(),
                     descriptors);
@@ -236,7 +239,8 @@ public final class Node implements NodeView, AutoCloseable {
             this.http = new HttpServer(
                     routes(),
                     new HttpAccess(token.secret().value(), token.location(), security),
-                    HttpServer.Bounds.DEFAULT.withConnections(descriptors.httpConnections()));
+                    HttpServer.Bounds.DEFAULT.withConnections(descriptors.httpConnections()),
+                    audit);
             http.listen(
                     httpLoop(),
                     bootstrap ->
@@ -269,6 +273,7 @@ public final class Node implements NodeView, AutoCloseable {
                             redisBackend(),
                             channels,
                             security,
+                            audit,
                             requestBytes,
                             server.buffers(),
                             descriptors::respConnections,

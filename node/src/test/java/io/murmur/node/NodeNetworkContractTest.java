@@ -19,6 +19,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.security.audit.AuditLog;
 import io.murmur.simulation.contract.NetworkContract;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.NodeIdFile;
@@ -108,6 +109,7 @@ class NodeNetworkContractTest extends NetworkContract {
                     () -> "",
                     (node, claim, callback) -> callback.accept(null),
                     null,
+                    AuditLog.withoutOutput(),
                     new ByteBudget(1 << 20, () -> false),
                     new ClientBuffers(1 << 20, System::nanoTime, line -> {}),
                     DescriptorShares.ofThisProcess(1, 0, 0, () -> 2));

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +112,12 @@ public final class Security implements AutoCloseable {
                         .limit(MAX_LOGGED_CLIENTS)
                         .map(InsecureClients.Entry::client)
                         .toList());
+    }
+
+    /** Calls a listener after each reload, with "certificates" or "users", and with whether the reload has succeeded. */
+    public void onReload(BiConsumer<String, Boolean> listener) {
+        certificates.setListener(isLoaded -> listener.accept("certificates", isLoaded));
+        users.setListener(isLoaded -> listener.accept("users", isLoaded));
     }
 
     /** Checks the certificate and users files for changes once, without waiting for the next periodic check. */

@@ -14,7 +14,7 @@
  *       detects plain text on a TLS port, {@link io.murmur.security.Certificates} holds the key material, and
  *       {@link io.murmur.security.TlsHandshakeExecutor} bounds the CPU time spent on TLS handshakes.
  *   <li>{@link io.murmur.security.InsecureClients} lists the clients without TLS or login while security is optional.
- *   <li>{@link io.murmur.security.RejectionLog} logs rejected connections at a limited rate.
+ *   <li>{@link io.murmur.security.RejectionLog} limits the rate of connection problems in the node's log.
  * </ul>
  */
 @NullMarked

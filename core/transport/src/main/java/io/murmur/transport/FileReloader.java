@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ public final class FileReloader<T> {
     private @Nullable String failure;
 
     private int reloads;
+    private volatile Consumer<Boolean> listener = isLoaded -> {};
 
     /**
      * Loads the initial value.
@@ -58,6 +60,11 @@ public final class FileReloader<T> {
         this.lastPolled = stat();
         this.lastAttempted = lastPolled;
         this.current = loader.load();
+    }
+
+    /** Sets the listener, which receives whether a reload has succeeded. A repeated failure is reported once. */
+    public void setListener(Consumer<Boolean> onReload) {
+        listener = onReload;
     }
 
     public T current() {
@@ -103,6 +110,7 @@ public final class FileReloader<T> {
             String error = String.valueOf(e.getMessage());
             if (!error.equals(failure)) {
                 LOG.error("the {} could not be reloaded; the previous ones remain in use: {}", description, error);
+                listener.accept(false);
             }
             failure = error;
             return false;
@@ -115,6 +123,7 @@ public final class FileReloader<T> {
     private void logReload() {
         reloads++;
         LOG.info("the {} were reloaded (reload {})", description, reloads);
+        listener.accept(true);
     }
 
     private List<FileState> stat() {

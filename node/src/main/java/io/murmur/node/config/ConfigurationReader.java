@@ -292,7 +292,22 @@ public final class ConfigurationReader {
                 duration(Setting.SYNC_INTERVAL),
                 get(Setting.FREE_DISK_FLOOR, text -> Setting.fraction(text, 0.9)),
                 security(),
+                audit(),
                 Arrays.stream(Setting.values()).map(this::settingValue).toList());
+    }
+
+    private @Nullable AuditSettings audit() {
+        long maxBytes = size(Setting.AUDIT_MAX_BYTES, 1 << 20, Long.MAX_VALUE);
+        // YAML reads an unquoted 'off' as false.
+        return switch (raw(Setting.AUDIT_LOG).strip()) {
+            case "off", "false" -> null;
+            case "stdout" -> new AuditSettings(null, maxBytes);
+            case "", "on", "true" ->
+                raw(Setting.AUDIT_LOG).isBlank() && security() == null
+                        ? null
+                        : new AuditSettings(path(Setting.DATA).resolve("audit"), maxBytes);
+            default -> new AuditSettings(path(Setting.AUDIT_LOG), maxBytes);
+        };
     }
 
     /**

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param external null if this node has no external address
  * @param fixedSettings this node's values for {@link io.murmur.model.ring.Ring#fixedSettings}
  * @param security null if security is off
+ * @param audit null if there is no audit log
  * @param rawValues the raw value and the source of every setting
  */
 public record NodeConfiguration(
@@ -69,6 +70,7 @@ public record NodeConfiguration(
         Duration syncInterval,
         double freeDiskFloor,
         @Nullable SecuritySettings security,
+        @Nullable AuditSettings audit,
         List<SettingValue> rawValues) {
 
     public static final String DEFAULT_REGION = "region-1";

@@ -151,6 +151,12 @@ public enum Setting {
             "whether clients of the cluster and Redis ports must present a certificate from a CA in 'tls.trust',"
                     + " in addition to their credentials"),
     USERS("users", "", "YAML file with the users and their permissions per cache; './murmur user' creates entries"),
+    AUDIT_LOG(
+            "audit.log",
+            "",
+            "directory for the audit log of logins, denials and administration, or 'stdout', or 'off'; by default 'audit'"
+                    + " in the data directory, unless security is off"),
+    AUDIT_MAX_BYTES("audit.max-bytes", "200MiB", "maximum size of the audit log's files; the oldest are deleted"),
     MAX_KEY_BYTES("limits.max-key-bytes", "64KiB", "maximum key size; larger keys are rejected; at most 64KiB"),
     MAX_VALUE_BYTES(
             "limits.max-value-bytes",

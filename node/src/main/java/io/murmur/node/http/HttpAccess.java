@@ -6,6 +6,8 @@ import io.murmur.security.InsecureClients;
 import io.murmur.security.Permission;
 import io.murmur.security.Security;
 import io.murmur.security.User;
+import io.murmur.security.audit.Actor;
+import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.Tls;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -94,7 +96,7 @@ public class HttpAccess {
     void check(Route.AccessLevel required, HttpHeaders headers, InetSocketAddress remote, Consumer<Decision> callback) {
         WireCredentials presented = security == null ? null : credentials(headers);
         boolean allowsAnonymous = presented == null && !Security.requiresLogin(security);
-        if (required == Route.AccessLevel.NOTHING || (allowsAnonymous && !isAdministration(required))) {
+        if (required == Route.AccessLevel.NOTHING || (allowsAnonymous && !required.isAdministration())) {
             callback.accept(Decision.UNRESTRICTED);
         } else if (hasNodeToken(headers)) {
             callback.accept(new Decision(null, checkCrossSiteRequest(required, headers)));
@@ -127,8 +129,28 @@ public class HttpAccess {
         }
     }
 
-    private static boolean isAdministration(Route.AccessLevel level) {
-        return level == Route.AccessLevel.VALUES || level == Route.AccessLevel.CHANGE;
+    /**
+     * Records the login of a request that has presented credentials.
+     *
+     * @return the client, or null if its login has failed
+     */
+    @Nullable
+    Actor recordLogin(AuditLog audit, Decision decision, HttpHeaders headers, InetSocketAddress remote) {
+        String host = remote.getHostString();
+        Actor actor = hasNodeToken(headers)
+                ? new Actor(Actor.Protocol.HTTP, Actor.HTTP_TOKEN, host)
+                : Actor.of(Actor.Protocol.HTTP, decision.user(), host);
+        Response rejection = decision.rejection();
+        if (!actor.user().isEmpty()) {
+            audit.record(actor.loggedIn());
+        } else if (rejection != null && headers.contains(HttpHeaderNames.AUTHORIZATION)) {
+            Actor claimed = security == null
+                    ? actor
+                    : Actor.claiming(Actor.Protocol.HTTP, credentials(headers), security.users(), host);
+            audit.record(claimed.failedLogin(rejection.status().toString()));
+            return null;
+        }
+        return actor;
     }
 
     private Decision decide(Verdict verdict, Route.AccessLevel required, HttpHeaders headers) {
@@ -145,7 +167,7 @@ public class HttpAccess {
     }
 
     private static @Nullable Response rejectionFor(User user, Route.AccessLevel required, HttpHeaders headers) {
-        Permission needed = isAdministration(required) ? Permission.ADMIN : Permission.MONITOR;
+        Permission needed = required.isAdministration() ? Permission.ADMIN : Permission.MONITOR;
         if (required == Route.AccessLevel.KEY || user.hasPermission(needed, User.ANY_CACHE)) {
             return checkCrossSiteRequest(required, headers);
         }

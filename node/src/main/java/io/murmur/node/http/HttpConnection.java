@@ -1,6 +1,7 @@
 package io.murmur.node.http;
 
 import io.murmur.security.TlsDetector;
+import io.murmur.security.audit.Actor;
 import io.murmur.transport.TlsFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -333,6 +334,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
                         head.headers(),
                         remote,
                         decision -> onLoop(() -> {
+                            Actor actor = server.access().recordLogin(server.audit(), decision, head.headers(), remote);
+                            responder.audit =
+                                    actor == null ? null : new HttpAudit(server.audit(), match, requestBody, actor);
                             // Do not execute a request that has timed out or whose client has disconnected.
                             if (state != State.RESPONDING || responder.hasResponded.get()) {
                                 return;
@@ -376,13 +380,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         private final HttpRequest head;
         private final AtomicBoolean hasResponded = new AtomicBoolean();
 
+        /** Null until the client is authenticated, and if its login has failed. */
+        private volatile @Nullable HttpAudit audit;
+
         Responder(HttpRequest head) {
             this.head = head;
         }
 
+        /** Returns whether this is the first response. Records it, even if the client has disconnected. */
+        private boolean tryRespond(HttpResponseStatus status) {
+            boolean isFirst = hasResponded.compareAndSet(false, true);
+            HttpAudit recorder = audit;
+            if (isFirst && recorder != null) {
+                recorder.onResponse(status);
+            }
+            return isFirst;
+        }
+
         @Override
         public void respond(Response response) {
-            if (hasResponded.compareAndSet(false, true)) {
+            if (tryRespond(response.status())) {
                 onLoop(() -> send(response, HttpUtil.isKeepAlive(head)));
             }
         }
@@ -390,7 +407,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         @Override
         public ResponseStream stream(String contentType) {
             StreamingResponse newStream = new StreamingResponse();
-            if (hasResponded.compareAndSet(false, true)) {
+            if (tryRespond(HttpResponseStatus.OK)) {
                 onLoop(() -> startStream(newStream, head, contentType));
             } else {
                 newStream.ended();
@@ -486,7 +503,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (TlsDetector.PLAIN_TEXT.equals(event)) {
-            server.logRejection(channel.remoteAddress(), "plaintext request on the HTTPS port");
+            server.logTlsFailure(channel, "plaintext request on the HTTPS port");
             channel.pipeline()
                     .firstContext()
                     .writeAndFlush(HttpResponses.notHttps())
@@ -498,7 +515,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void failed(TlsFailure tls) {
         if (state != State.ENDED) {
-            server.logRejection(channel.remoteAddress(), tls.reason());
+            server.logTlsFailure(channel, tls.reason());
             close();
         }
     }

@@ -3,7 +3,10 @@ package io.murmur.node.http;
 import io.murmur.model.Limits;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
+import io.murmur.security.audit.Actor;
+import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.AcceptLimit;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -68,6 +71,7 @@ public final class HttpServer {
     private final Routes routes;
     private final HttpAccess access;
     private final Bounds bounds;
+    private final AuditLog audit;
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
 
     private final RejectionLog rejectionLog = new RejectionLog(LOG, System::nanoTime);
@@ -82,7 +86,13 @@ public final class HttpServer {
     private final AtomicInteger streams = new AtomicInteger();
     private @Nullable Channel listening;
 
+    /** Creates a server without an audit log. */
     public HttpServer(Routes routes, HttpAccess access, Bounds bounds) {
+        this(routes, access, bounds, AuditLog.withoutOutput());
+    }
+
+    public HttpServer(Routes routes, HttpAccess access, Bounds bounds, AuditLog audit) {
+        this.audit = audit;
         this.routes = routes;
         this.access = access;
         this.bounds = bounds;
@@ -151,6 +161,17 @@ public final class HttpServer {
 
     Bounds bounds() {
         return bounds;
+    }
+
+    AuditLog audit() {
+        return audit;
+    }
+
+    /** Records a connection without a successful TLS handshake in the audit log and in the node's log. */
+    void logTlsFailure(Channel channel, String reason) {
+        audit.record(
+                Actor.of(Actor.Protocol.HTTP, null, Addresses.host(channel)).rejected(reason));
+        logRejection(channel.remoteAddress(), reason);
     }
 
     /** Logs a rejected request or connection. {@code remote} is null if the client has disconnected. */

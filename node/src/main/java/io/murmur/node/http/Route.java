@@ -30,7 +30,12 @@ public record Route(
         /** Exposes cache values or the memory of the process. Always requires the token or an administrator. */
         VALUES,
         /** Changes state. Always requires the token or an administrator, and a same-origin JSON request. */
-        CHANGE
+        CHANGE;
+
+        /** Returns whether requests need the token or an administrator, and are recorded in the audit log. */
+        boolean isAdministration() {
+            return this == VALUES || this == CHANGE;
+        }
     }
 
     private static List<String> parts(String path) {

@@ -9,6 +9,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.security.User;
+import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
 import io.murmur.transport.FrameDecoder;
 import io.murmur.transport.MemoryReservation;
@@ -42,6 +43,7 @@ final class ClientCalls {
     private final TopicConnection topics;
     private final LeaseClients leases;
     private final String description;
+    private final ClientAudit audit;
     /** Consecutive reads, buffered so that their cells can be prefetched into the CPU cache together. */
     private final List<ClientRequest.Get> readBatch = new ArrayList<>(MAX_READ_BATCH);
 
@@ -65,6 +67,7 @@ final class ClientCalls {
         this.protocol = protocol;
         this.description = description;
         this.leases = server.leaseClients();
+        this.audit = new ClientAudit(server.audit(), Addresses.host(channel));
         this.memory = server.memoryShare(channel.eventLoop(), new MemoryListener());
         this.topics = topics.apply(server.buffers().register(channel, this::bufferedBytes));
     }
@@ -170,11 +173,14 @@ final class ClientCalls {
             return;
         }
         switch (Authorization.of(request, user)) {
-            case Authorization.Allowed ignored -> dispatch(request, arrivalNanos, bytes, UnaryOperator.identity());
-            case Authorization.PartlyAllowed partial ->
+            case Authorization.Allowed ignored -> dispatch(request, arrivalNanos, bytes, audit.recorder(request, user));
+            case Authorization.PartlyAllowed partial -> {
+                audit.recordDenial(request, user, partial.denials());
                 dispatch(partial.request(), arrivalNanos, bytes, partial::mergeReply);
+            }
             case Authorization.Denied denied -> {
                 memory.release(bytes);
+                audit.recordDenial(request, user, denied.reply());
                 reply(denied.reply());
             }
         }

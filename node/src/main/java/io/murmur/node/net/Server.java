@@ -17,6 +17,9 @@ import io.murmur.protocol.wire.WireWriter;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.ServerBootstraps;
+import io.murmur.security.audit.Actor;
+import io.murmur.security.audit.AuditEvent;
+import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
@@ -76,6 +79,7 @@ public final class Server implements PeerLinks.InboundConnections {
     private final Supplier<String> notServingReason;
     private final IdentityCheck identityCheck;
     private final @Nullable Security security;
+    private final AuditLog audit;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
     private final DescriptorShares descriptors;
@@ -117,6 +121,7 @@ public final class Server implements PeerLinks.InboundConnections {
             Supplier<String> notServingReason,
             IdentityCheck identityCheck,
             @Nullable Security security,
+            AuditLog audit,
             ByteBudget requestBytes,
             ClientBuffers buffers,
             DescriptorShares descriptors) {
@@ -127,6 +132,7 @@ public final class Server implements PeerLinks.InboundConnections {
         this.notServingReason = notServingReason;
         this.identityCheck = identityCheck;
         this.security = security;
+        this.audit = audit;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
         this.descriptors = descriptors;
@@ -381,8 +387,18 @@ public final class Server implements PeerLinks.InboundConnections {
         return clusterMismatches.sum();
     }
 
-    /** Logs a rejected connection with its reason. */
-    void logRejection(String remote, String reason) {
+    AuditLog audit() {
+        return audit;
+    }
+
+    /** Records a connection that was rejected before its handshake, or closed after it. */
+    void logRejection(String host, String reason) {
+        logRejection(host, reason, Actor.of(Actor.Protocol.CLUSTER, null, host).rejected(reason));
+    }
+
+    /** Records a rejected connection in the audit log and, as {@code remote}, in the node's log. */
+    void logRejection(String remote, String reason, AuditEvent event) {
+        audit.record(event);
         rejectionLog.log("rejected " + remote + ": " + reason);
     }
 

@@ -20,6 +20,8 @@ import io.murmur.security.InsecureClients;
 import io.murmur.security.Security;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
+import io.murmur.security.audit.Actor;
+import io.murmur.security.audit.AuditEvent;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.Outbox;
 import io.murmur.transport.Tls;
@@ -242,12 +244,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             if (rejection == null) {
                 admit(ctx, hello);
             } else {
-                rejectHandshake(ctx, hello, new Handshake.Rejected(rejection));
+                rejectLogin(ctx, hello, new Handshake.Rejected(rejection));
             }
         } else if (hello.credentials() == null && security.isOptional()) {
             admit(ctx, hello);
         } else if (hello.credentials() == null) {
-            rejectHandshake(
+            rejectLogin(
                     ctx,
                     hello,
                     notAuthenticated("this node requires a user and password or a token, but the client sent neither"));
@@ -273,7 +275,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 revalidateUser();
             }
             case Authenticator.Verdict.Refused refused ->
-                rejectHandshake(
+                rejectLogin(
                         ctx,
                         hello,
                         refused.isPermanent()
@@ -324,6 +326,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         recordIfInsecure(ctx.channel());
         Handshake.Welcome welcome = server.welcome(hello);
         send(welcome);
+        if (user != null || (peer != null && Tls.isUsedBy(ctx.channel()))) {
+            server.audit().record(actor(ctx, hello).loggedIn());
+        }
         if (peer == null) {
             ClientCalls clientCalls = new ClientCalls(
                     server,
@@ -370,7 +375,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         server.countClusterMismatch();
         server.logRejection(
                 "'" + name + "' from " + Addresses.host(ctx.channel()),
-                "the remote side rejected this node: " + printable(rejection.reason()));
+                "the remote side rejected this node: " + printable(rejection.reason()),
+                actor(ctx, lastHello).rejected("the remote side rejected this node"));
         abort(ctx, "the remote side rejected this node");
     }
 
@@ -397,7 +403,28 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
+    /** Describes the remote side for the audit log. Until it has logged in, it is what its handshake claims. */
+    private Actor actor(ChannelHandlerContext ctx, Handshake.@Nullable Hello hello) {
+        String host = Addresses.host(ctx.channel());
+        Security security = server.security();
+        if (hello != null && hello.node() != null) {
+            return new Actor(Actor.Protocol.CLUSTER, Actor.NODE, host);
+        }
+        return user != null || hello == null || security == null
+                ? Actor.of(Actor.Protocol.CLUSTER, user, host)
+                : Actor.claiming(Actor.Protocol.CLUSTER, hello.credentials(), security.users(), host);
+    }
+
+    private void rejectLogin(ChannelHandlerContext ctx, Handshake.Hello hello, Handshake.Rejected rejected) {
+        rejectHandshake(ctx, hello, rejected, actor(ctx, hello).failedLogin(rejected.reason()));
+    }
+
     private void rejectHandshake(ChannelHandlerContext ctx, Handshake.Hello hello, Handshake.Rejected rejected) {
+        rejectHandshake(ctx, hello, rejected, actor(ctx, hello).rejected(rejected.reason()));
+    }
+
+    private void rejectHandshake(
+            ChannelHandlerContext ctx, Handshake.Hello hello, Handshake.Rejected rejected, AuditEvent event) {
         if (rejected.cause() == Handshake.Cause.OTHER_CLUSTER) {
             server.countClusterMismatch();
         }
@@ -405,7 +432,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 ? " as user '" + printable(password.user()) + "'"
                 : "";
         String remote = (hello.node() == null ? "client '" : "node '") + hello.name() + "'" + as;
-        server.logRejection(remote + " from " + Addresses.host(ctx.channel()), rejected.reason());
+        server.logRejection(remote + " from " + Addresses.host(ctx.channel()), rejected.reason(), event);
         reject(ctx, rejected);
     }
 
@@ -486,7 +513,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 String reason = "user '" + before.name() + "' "
                         + (now == null ? "has been removed" : "has a new password or token");
                 ChannelHandlerContext ctx = currentChannel.pipeline().context(this);
-                server.logRejection(Addresses.host(ctx.channel()), reason);
+                server.logRejection(
+                        Addresses.host(ctx.channel()),
+                        reason,
+                        actor(ctx, lastHello).rejected(reason));
                 reject(ctx, notAuthenticated(reason));
             }
         });

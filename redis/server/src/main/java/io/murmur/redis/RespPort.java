@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.collect.Multimap;
+import com.google.common.collect.Multimaps;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
@@ -43,6 +44,7 @@ import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.ClusterKeyspace;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.monitor.CommandAudit;
 import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
@@ -55,6 +57,7 @@ import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Levels;
 import io.murmur.security.Security;
+import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.netty.channel.Channel;
@@ -91,6 +94,7 @@ public final class RespPort implements RespServer.Host {
     private final MasterSlots masterSlots;
     private final Backend backend;
     private final NodeInfo node;
+    private final AuditLog auditLog;
     private final ScriptCommands scripts;
     private final Commands commands;
     private final Statistics statistics;
@@ -119,11 +123,13 @@ public final class RespPort implements RespServer.Host {
             Backend backend,
             Channels channels,
             @Nullable Security security,
+            AuditLog auditLog,
             ByteBudget requestBytes,
             ClientBuffers buffers,
             IntSupplier maxConnections,
             Supplier<Collection<Channel>> otherSockets) {
         this.settings = settings;
+        this.auditLog = auditLog;
         this.levels = settings.serialLevel().equals(Consistency.LOCAL_SERIAL)
                 ? new Levels(null, null, Consistency.LOCAL_SERIAL)
                 : Levels.CACHE_DEFAULTS;
@@ -136,7 +142,10 @@ public final class RespPort implements RespServer.Host {
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
         this.keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys, backend);
-        this.commands = new Commands(groups(databases, security));
+        CommandAudit audit = new CommandAudit(auditLog);
+        this.commands = new Commands(Multimaps.transformValues(
+                groups(databases, security, audit),
+                group -> () -> group.commands().stream().map(audit::audited).toList()));
         this.statistics = new Statistics(commands);
         statistics.observer().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
         this.server = new RespServer(
@@ -164,13 +173,14 @@ public final class RespPort implements RespServer.Host {
         });
     }
 
-    private Multimap<CommandFamily, CommandGroup> groups(Databases databases, @Nullable Security security) {
+    private Multimap<CommandFamily, CommandGroup> groups(
+            Databases databases, @Nullable Security security, CommandAudit audit) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
         KeyWaiters waiters = backend.data().waiters();
         return ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
                 .putAll(
                         CommandFamily.CONNECTION,
-                        new ConnectionCommands(node.caches(), databases, security, this::channels, this::statistics),
+                        new ConnectionCommands(node.caches(), databases, security, this::channels, audit),
                         new ClientCommands(port::get))
                 .putAll(
                         CommandFamily.SERVER,
@@ -181,7 +191,7 @@ public final class RespPort implements RespServer.Host {
                         new MonitorCommand(this::statistics),
                         new HotKeysCommands(this::statistics),
                         new CommandIntrospection(this::commands),
-                        new AclCommands(this::commands, this::statistics, this, security))
+                        new AclCommands(this::commands, auditLog.aclLog(), this, security))
                 .putAll(
                         CommandFamily.CLUSTER,
                         new ClusterCommands(topologySource, backend.data()::visitLocalKeys),
@@ -297,6 +307,11 @@ public final class RespPort implements RespServer.Host {
 
     public Statistics statistics() {
         return statistics;
+    }
+
+    @Override
+    public AuditLog auditLog() {
+        return auditLog;
     }
 
     @Override

@@ -92,8 +92,9 @@ public final class Databases {
     private static CacheSettings writable(CommandCall call, CacheSettings cache) {
         User user = call.session().user();
         if (user != null && !user.hasPermission(Permission.WRITE, cache.name())) {
-            throw new CommandException(
-                    "NOPERM User " + user.name() + " has no permission to write to cache '" + cache.name() + "'");
+            throw call.deny(
+                    cache.name(),
+                    "User " + user.name() + " has no permission to write to cache '" + cache.name() + "'");
         }
         return cache;
     }

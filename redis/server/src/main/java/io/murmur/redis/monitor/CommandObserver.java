@@ -6,7 +6,7 @@ import io.murmur.redis.session.ResolvedCommand;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds the state of {@code SLOWLOG}, {@code LATENCY}, {@code MONITOR}, {@code HOTKEYS} and {@code ACL LOG}, and
+ * Holds the state of {@code SLOWLOG}, {@code LATENCY}, {@code MONITOR} and {@code HOTKEYS}, and
  * decides which commands to record. A command that is not recorded costs one comparison. Thread-safe.
  */
 public final class CommandObserver {
@@ -20,7 +20,6 @@ public final class CommandObserver {
     private static final long NEVER = Long.MAX_VALUE;
 
     private final SlowLog slowLog = new SlowLog();
-    private final AclLog aclLog = new AclLog(System::currentTimeMillis);
     private final LatencyMonitor latencies = new LatencyMonitor();
     private final Monitors monitors = new Monitors();
     private final HotKeys hotKeys = new HotKeys();
@@ -33,10 +32,6 @@ public final class CommandObserver {
 
     public SlowLog slowLog() {
         return slowLog;
-    }
-
-    public AclLog aclLog() {
-        return aclLog;
     }
 
     public LatencyMonitor latencies() {

@@ -3,6 +3,7 @@ package io.murmur.redis.monitor;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,11 @@ final class RedactedArguments {
     private RedactedArguments() {}
 
     static List<byte[]> of(ResolvedCommand command) {
-        CommandRequest request = command.request();
-        return switch (command.command().name()) {
+        return of(command.command(), command.request());
+    }
+
+    static List<byte[]> of(Command command, CommandRequest request) {
+        return switch (command.name()) {
             case "auth" -> redact(request, 1, request.size());
             case "acl|setuser" -> redact(request, 2, request.size());
             case "hello" -> ofHello(request);

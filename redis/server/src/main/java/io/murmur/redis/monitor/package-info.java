@@ -9,7 +9,7 @@
  *       {@link io.murmur.redis.monitor.SlowLog}, {@link io.murmur.redis.monitor.LatencyMonitor},
  *       {@link io.murmur.redis.monitor.Monitors} and {@link io.murmur.redis.monitor.HotKeys}.
  *   <li>{@link io.murmur.redis.monitor.KeyAccesses} counts the keys of all commands in the hot-key sketch.
- *   <li>{@link io.murmur.redis.monitor.AclLog} records rejected commands and logins.
+ *   <li>{@link io.murmur.redis.monitor.CommandAudit} records logins, denials and administration in the audit log.
  * </ul>
  */
 @NullMarked

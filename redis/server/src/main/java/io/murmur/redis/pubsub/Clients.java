@@ -2,6 +2,7 @@ package io.murmur.redis.pubsub;
 
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.security.audit.AclLog;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -17,6 +18,9 @@ public interface Clients {
 
     /** Returns the table of keys for {@code CLIENT TRACKING}. */
     KeyTracking tracking();
+
+    /** Returns the latest denials on this node. */
+    AclLog aclLog();
 
     /** Returns the session with this client id, or null if there is none. */
     @Nullable

@@ -153,6 +153,7 @@ final class CommandResolver {
         }
         if (!command.flags().contains(Command.Flag.NO_AUTH)) {
             server.statistics().of(command).reject();
+            server.audit().recordRejection(session, "sent a command without logging in");
             throw new CommandException(SessionErrors.NO_AUTH);
         }
         return new ResolvedCommand(command, request, session.levels(), session.cache(), new int[0]);
@@ -163,8 +164,8 @@ final class CommandResolver {
         String error = user == null ? null : CommandPermissions.denialMessage(command, user, cache.name());
         if (error != null) {
             server.statistics().of(command).reject();
-            server.statistics().observer().aclLog().addCommand(command.name(), session, isFromScript);
-            throw new CommandException("NOPERM " + error);
+            throw session.connection()
+                    .deny(new ClientSession.Denial("command", command.name(), cache.name(), "", error), isFromScript);
         }
     }
 

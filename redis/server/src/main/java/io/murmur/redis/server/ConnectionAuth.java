@@ -55,8 +55,10 @@ final class ConnectionAuth {
                 .schedule(
                         () -> {
                             if (session.user() == null) {
-                                server.logProblem(Addresses.host(channel) + ": disconnected: not authenticated within "
-                                        + RespServer.AUTH_TIMEOUT_SECONDS + " s");
+                                server.logRejection(
+                                        session,
+                                        "disconnected: not authenticated within " + RespServer.AUTH_TIMEOUT_SECONDS
+                                                + " s");
                                 channel.close();
                             }
                         },
@@ -142,7 +144,7 @@ final class ConnectionAuth {
             session.setUser(current);
             return true;
         }
-        server.logProblem(Addresses.host(channel) + ": user '" + before.name() + "' was removed or has a new secret");
+        server.logRejection(session, "user '" + before.name() + "' was removed or has a new secret");
         return false;
     }
 }

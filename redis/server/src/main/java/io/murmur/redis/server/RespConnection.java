@@ -690,6 +690,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
+    public CommandException deny(ClientSession.Denial denial, boolean isFromScript) {
+        server.audit().recordDenial(session, denial, isFromScript);
+        return new CommandException("NOPERM " + denial.message());
+    }
+
+    @Override
     public ClientInfo info() {
         long now = System.nanoTime();
         return ClientInfo.of(
@@ -708,16 +714,16 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (TlsDetector.PLAIN_TEXT.equals(event)) {
-            server.logProblem(host() + ": rejected a plaintext connection; enable TLS in the client");
+            server.logRejection(session, "rejected a plaintext connection; enable TLS in the client");
             reject("ERR this port requires TLS");
         } else if (event == TrustMonitor.Event.DISTRUSTED) {
-            server.logProblem(host() + ": disconnected: " + TrustMonitor.DISTRUSTED_REASON);
+            server.logRejection(session, "disconnected: " + TrustMonitor.DISTRUSTED_REASON);
             closeGracefully();
         } else if (event instanceof ChannelInputShutdownEvent) {
             onInputShutdown();
         } else if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-            server.logProblem(
-                    host() + ": " + TlsFailure.ofHandshake(handshake.cause()).reason());
+            server.logRejection(
+                    session, TlsFailure.ofHandshake(handshake.cause()).reason());
             context.close();
         }
     }

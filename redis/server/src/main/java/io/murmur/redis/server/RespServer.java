@@ -9,6 +9,7 @@ import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.monitor.CommandAudit;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.Clients;
@@ -24,6 +25,8 @@ import io.murmur.redis.session.QueuedTransaction;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.ServerBootstraps;
+import io.murmur.security.audit.AclLog;
+import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.AcceptLimit;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
@@ -108,6 +111,9 @@ public final class RespServer implements Clients {
         /** Returns the keyspace that the commands use. */
         Keyspace keyspace();
 
+        /** Returns the node's audit log. */
+        AuditLog auditLog();
+
         /** Returns the pub/sub subscriptions. */
         Channels channels();
 
@@ -167,6 +173,7 @@ public final class RespServer implements Clients {
     }
 
     private final Host host;
+    private final CommandAudit audit;
     private final Commands commands;
     private final Statistics statistics;
     private final @Nullable Security security;
@@ -205,6 +212,7 @@ public final class RespServer implements Clients {
             ClientBuffers buffers,
             ProcessPauseDetector pauseDetector) {
         this.host = host;
+        this.audit = new CommandAudit(host.auditLog());
         this.commands = commands;
         this.statistics = statistics;
         this.security = security;
@@ -395,6 +403,21 @@ public final class RespServer implements Clients {
         if (connections.remove(connection.session().id(), connection)) {
             count.decrementAndGet();
         }
+    }
+
+    CommandAudit audit() {
+        return audit;
+    }
+
+    @Override
+    public AclLog aclLog() {
+        return host.auditLog().aclLog();
+    }
+
+    /** Records a client that is disconnected for a security reason, in the audit log and in the node's log. */
+    void logRejection(ClientSession session, String reason) {
+        audit.recordRejection(session, reason);
+        logProblem(session.connection().host() + ": " + reason);
     }
 
     /** Logs a problem with a client connection, subject to rate limiting. */

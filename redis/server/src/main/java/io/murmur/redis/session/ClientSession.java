@@ -7,6 +7,7 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
@@ -33,6 +34,15 @@ public final class ClientSession {
         ALL,
         NONE
     }
+
+    /**
+     * A command that lacks a permission.
+     *
+     * @param reason as in {@code ACL LOG}: {@code command}, {@code key} or {@code channel}
+     * @param target the key or channel, or an empty string
+     * @param message the error for the client, without its code
+     */
+    public record Denial(String reason, String command, String cache, String target, String message) {}
 
     /** The network connection of a session. */
     public interface Connection {
@@ -106,6 +116,9 @@ public final class ClientSession {
          * @throws io.murmur.redis.resp.CommandException if the command is invalid or not permitted
          */
         ResolvedCommand resolve(CommandRequest request, CacheSettings cache);
+
+        /** Records a denial in the audit log, and returns the {@code NOPERM} error to throw. Thread-safe. */
+        CommandException deny(Denial denial, boolean isFromScript);
 
         /** Returns the connection's {@code CLIENT LIST} entry. Call it on the event loop. */
         ClientInfo info();

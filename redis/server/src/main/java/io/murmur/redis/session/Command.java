@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The definition of a Redis command: its {@code COMMAND} metadata, its preconditions and its handler.
@@ -175,6 +176,20 @@ public record Command(
     /** Returns a copy of this command with the handler that {@code wrapper} creates for it. */
     public Command wrappedBy(Function<Command, Handler> wrapper) {
         return new Command(name, arity, flags, keys, permissions, since, summary, subcommands, wrapper.apply(this));
+    }
+
+    /** Returns a copy of this container command in which {@code change} has replaced each subcommand. */
+    public Command withSubcommands(UnaryOperator<Command> change) {
+        return new Command(
+                name,
+                arity,
+                flags,
+                keys,
+                permissions,
+                since,
+                summary,
+                subcommands.stream().map(change).toList(),
+                handler);
     }
 
     /** Returns whether this is a container command that requires a subcommand. */

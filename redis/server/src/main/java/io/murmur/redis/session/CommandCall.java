@@ -310,6 +310,12 @@ public final class CommandCall implements AtomicExecutor.Caller {
         }
     }
 
+    /** Records that the user may not use a cache in this command, and returns the {@code NOPERM} error to throw. */
+    public CommandException deny(String cacheName, String message) {
+        return session.connection()
+                .deny(new ClientSession.Denial("command", request.name(), cacheName, "", message), isFromScript());
+    }
+
     /** Completes the command with an error. The text must start with a code, such as {@code ERR}. */
     public void fail(String error) {
         reply(new Reply.Failed(error));

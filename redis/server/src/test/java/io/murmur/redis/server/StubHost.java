@@ -8,6 +8,7 @@ import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.session.Levels;
+import io.murmur.security.audit.AuditLog;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,11 @@ class StubHost implements RespServer.Host {
     @Override
     public MasterSlots masterSlots() {
         return new MasterSlots(new NodeId(0, 1));
+    }
+
+    @Override
+    public AuditLog auditLog() {
+        return AuditLog.withoutOutput();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.murmur.redis.session;
 
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.security.User;
@@ -67,6 +68,11 @@ public class StubConnection implements ClientSession.Connection {
     @Override
     public ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {
         throw new UnsupportedOperationException("there is no connection");
+    }
+
+    @Override
+    public CommandException deny(ClientSession.Denial denial, boolean isFromScript) {
+        return new CommandException("NOPERM " + denial.message());
     }
 
     @Override

@@ -7,8 +7,6 @@ import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.LevelOptions;
-import io.murmur.redis.monitor.AclLog;
-import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -17,6 +15,7 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Security;
 import io.murmur.security.User;
+import io.murmur.security.audit.AclLog;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -43,24 +42,24 @@ public final class AclCommands implements CommandGroup {
                     + MAX_BITS;
 
     private final Supplier<Commands> commands;
-    private final Supplier<Statistics> statistics;
+    private final AclLog aclLog;
     private final CommandPermissions.CacheLookup cacheLookup;
     private final @Nullable Security security;
     private final SecureRandom random = new SecureRandom();
 
     /**
-     * Creates the ACL commands. The suppliers are not called until a command runs.
+     * Creates the ACL commands. The supplier is not called until a command runs.
      *
      * @param cacheLookup finds the cache of a key
      * @param security null if security is off
      */
     public AclCommands(
             Supplier<Commands> commands,
-            Supplier<Statistics> statistics,
+            AclLog aclLog,
             CommandPermissions.CacheLookup cacheLookup,
             @Nullable Security security) {
         this.commands = commands;
-        this.statistics = statistics;
+        this.aclLog = aclLog;
         this.cacheLookup = cacheLookup;
         this.security = security;
     }
@@ -263,18 +262,17 @@ public final class AclCommands implements CommandGroup {
 
     private void log(CommandCall call) {
         CommandRequest request = call.request();
-        AclLog log = statistics.get().observer().aclLog();
         if (request.size() > 3) {
             throw CommandException.subcommandSyntax(request);
         }
         if (request.size() == 3 && request.is(2, "reset")) {
-            log.clear();
+            aclLog.clear();
             call.reply(Reply.OK);
             return;
         }
         long count = request.size() == 3 ? request.integer(2) : DEFAULT_COUNT;
         long now = System.currentTimeMillis();
-        call.reply(Reply.arrayOf(log.latest(Math.max(0, count)), entry -> row(entry, now)));
+        call.reply(Reply.arrayOf(aclLog.latest(Math.max(0, count)), entry -> row(entry, now)));
     }
 
     private static Reply row(AclLog.Denial entry, long nowMillis) {

@@ -4,6 +4,7 @@ import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.pubsub.KeyTracking;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.security.audit.AclLog;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -16,10 +17,10 @@ final class NodeLocalConfig {
 
     private final Map<String, Setting> settings;
 
-    NodeLocalConfig(CommandObserver observer, KeyTracking tracking) {
+    NodeLocalConfig(CommandObserver observer, KeyTracking tracking, AclLog aclLog) {
         this.settings = Map.of(
                 "acllog-max-len",
-                new Setting(0, observer.aclLog()::maxLength, observer.aclLog()::maxLength),
+                new Setting(0, aclLog::maxLength, aclLog::maxLength),
                 "latency-monitor-threshold",
                 new Setting(0, observer::spikeMillis, observer::spikeMillis),
                 "slowlog-log-slower-than",

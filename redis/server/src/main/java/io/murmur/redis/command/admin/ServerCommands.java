@@ -175,7 +175,10 @@ public final class ServerCommands implements CommandGroup {
     }
 
     private NodeLocalConfig nodeSettings() {
-        return new NodeLocalConfig(statistics.get().observer(), clients.get().tracking());
+        return new NodeLocalConfig(
+                statistics.get().observer(),
+                clients.get().tracking(),
+                clients.get().aclLog());
     }
 
     private void get(CommandCall call) {

@@ -8,7 +8,7 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.admin.InfoReport;
 import io.murmur.redis.keyspace.Databases;
-import io.murmur.redis.monitor.Statistics;
+import io.murmur.redis.monitor.CommandAudit;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -32,7 +32,7 @@ public final class ConnectionCommands implements CommandGroup {
     private final Caches caches;
     private final Databases databases;
     private final Supplier<Channels> channels;
-    private final Supplier<Statistics> statistics;
+    private final CommandAudit audit;
     private final @Nullable Security security;
 
     /**
@@ -45,9 +45,9 @@ public final class ConnectionCommands implements CommandGroup {
             Databases databases,
             @Nullable Security security,
             Supplier<Channels> channels,
-            Supplier<Statistics> statistics) {
+            CommandAudit audit) {
         this.channels = channels;
-        this.statistics = statistics;
+        this.audit = audit;
         this.caches = caches;
         this.databases = databases;
         this.security = security;
@@ -249,6 +249,7 @@ public final class ConnectionCommands implements CommandGroup {
                         verdict -> session.loop().execute(() -> {
                             switch (verdict) {
                                 case Authenticator.Verdict.Authenticated known -> {
+                                    audit.recordLogin(session, known.user());
                                     try {
                                         callback.accept(known.user());
                                     } catch (CommandException e) {
@@ -256,7 +257,7 @@ public final class ConnectionCommands implements CommandGroup {
                                     }
                                 }
                                 case Authenticator.Verdict.Refused refused -> {
-                                    logFailedLogin(call, credentials);
+                                    audit.recordFailedLogin(call, credentials, security.users(), refused.reason());
                                     call.fail(
                                             refused.isPermanent()
                                                     ? SessionErrors.WRONG_PASS
@@ -264,11 +265,5 @@ public final class ConnectionCommands implements CommandGroup {
                                 }
                             }
                         }));
-    }
-
-    /** Records a failed login in ACL LOG. The user name is empty for a token. */
-    private void logFailedLogin(CommandCall call, WireCredentials credentials) {
-        String user = credentials instanceof WireCredentials.Password password ? password.user() : "";
-        statistics.get().observer().aclLog().addLogin(call.request().name(), user, call.session());
     }
 }

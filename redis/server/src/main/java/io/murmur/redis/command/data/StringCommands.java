@@ -276,8 +276,8 @@ public final class StringCommands implements CommandGroup {
     private static void requireRead(CommandCall call) {
         User user = call.session().user();
         if (user != null && !user.hasPermission(Permission.READ, call.cache().name())) {
-            throw new CommandException(
-                    "NOPERM this user has no permissions to access one of the keys used as arguments");
+            throw call.deny(
+                    call.cache().name(), "this user has no permissions to access one of the keys used as arguments");
         }
     }
 

@@ -1,16 +1,14 @@
-package io.murmur.redis.monitor;
+package io.murmur.security.audit;
 
-import io.murmur.redis.session.ClientSession;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
- * Records denied commands and failed logins for {@code ACL LOG}. Repeats within a minute are merged into one entry.
- * Thread-safe.
+ * Keeps the latest denials and failed logins of the {@link AuditLog} for {@code ACL LOG}. Repeats within a minute are
+ * merged into one entry. Thread-safe.
  */
 public final class AclLog {
 
@@ -24,10 +22,10 @@ public final class AclLog {
      * One denial, or several merged denials.
      *
      * @param id unique since the node started
-     * @param reason {@code auth} or {@code command}
+     * @param reason {@code auth}, {@code command}, {@code key} or {@code channel}
      * @param context {@code toplevel}, {@code multi} or {@code lua}
-     * @param object the command name
-     * @param client the {@code CLIENT LIST} line of the most recent client
+     * @param object the name of the command, key or channel
+     * @param client the {@code CLIENT LIST} line of the most recent client, or its address and protocol
      */
     public record Denial(
             long id,
@@ -54,6 +52,9 @@ public final class AclLog {
         }
     }
 
+    /** Describes a new denial. See {@link Denial} for the components. */
+    public record Details(String reason, String context, String object, String user, String client) {}
+
     private final LongSupplier wallMillis;
     private final Deque<Denial> entries = new ArrayDeque<>();
     private long nextId;
@@ -63,31 +64,12 @@ public final class AclLog {
         this.wallMillis = wallMillis;
     }
 
-    /** Records a command that the user had no permission to run. */
-    public void addCommand(String command, ClientSession session, boolean isFromScript) {
-        String context = isFromScript ? "lua" : session.transaction().isOpen() ? "multi" : "toplevel";
-        String user = session.user() == null ? "" : session.user().name();
-        add("command", context, command, user, session);
-    }
-
-    /** Records a failed login. */
-    public void addLogin(String command, String user, ClientSession session) {
-        add("auth", "toplevel", command.toUpperCase(Locale.ROOT), user, session);
-    }
-
-    private void add(String reason, String context, String object, String user, ClientSession session) {
-        if (session.loop().inEventLoop()) {
-            add(reason, context, object, user, session.connection().info().text());
-        } else {
-            // Scripts run on other threads, but connection state may only be read on its event loop.
-            session.loop().execute(() -> add(reason, context, object, user, session));
-        }
-    }
-
-    synchronized void add(String reason, String context, String object, String user, String client) {
-        String name = user.substring(0, Math.min(user.length(), MAX_USER_NAME_LENGTH));
+    /** Adds a denial, or merges it into a recent entry. */
+    synchronized void add(Details details) {
+        String name = details.user().substring(0, Math.min(details.user().length(), MAX_USER_NAME_LENGTH));
         long now = wallMillis.getAsLong();
-        Denial next = new Denial(nextId, 1, reason, context, object, name, now, now, client);
+        Denial next = new Denial(
+                nextId, 1, details.reason(), details.context(), details.object(), name, now, now, details.client());
         for (Iterator<Denial> iterator = entries.iterator(); iterator.hasNext(); ) {
             Denial previous = iterator.next();
             if (previous.canMergeWith(next)) {

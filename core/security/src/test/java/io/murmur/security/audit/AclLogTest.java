@@ -1,4 +1,4 @@
-package io.murmur.redis.monitor;
+package io.murmur.security.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ class AclLogTest {
     private final AclLog log = new AclLog(() -> wallMillis);
 
     private void deny(String command, String user) {
-        log.add("command", "toplevel", command, user, "id=" + wallMillis);
+        log.add(new AclLog.Details("command", "toplevel", command, user, "id=" + wallMillis));
     }
 
     @Test

@@ -1,0 +1,45 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AuditFilesTest {
+
+    @TempDir
+    private Path folder = Path.of(".");
+
+    @Test
+    void floodStaysWithinLimitAndKeepsAdministration() throws IOException {
+        Path directory = folder.resolve("100% (audit)");
+        String line = "x".repeat(99);
+        for (String admin : new String[] {"first", "after restart"}) {
+            try (AuditFiles files = new AuditFiles(directory, 20_000)) {
+                files.write(true, admin);
+                for (int i = 0; i < 500; i++) {
+                    files.write(false, line);
+                }
+            }
+        }
+
+        assertThat(Files.readAllLines(directory.resolve("admin.log"))).containsExactly("first", "after restart");
+        File[] files = directory.toFile().listFiles((parent, name) -> name.startsWith("access.log"));
+        assertThat(files).hasSize(10);
+        // Each file may exceed its share by one line.
+        assertThat(Arrays.stream(files).mapToLong(File::length).sum()).isBetween(9_000L, 11_000L);
+    }
+
+    @Test
+    void rejectsDirectoryThatCannotBeCreated() throws IOException {
+        Path file = Files.createFile(folder.resolve("file"));
+
+        assertThatThrownBy(() -> new AuditFiles(file, 20_000)).hasMessageContainingAll(file.toString(), "'audit.log'");
+    }
+}

@@ -1,0 +1,176 @@
+package io.murmur.redis.monitor;
+
+import io.murmur.protocol.WireCredentials;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.CommandCall;
+import io.murmur.security.User;
+import io.murmur.security.Users;
+import io.murmur.security.audit.AclLog;
+import io.murmur.security.audit.Actor;
+import io.murmur.security.audit.AuditEvent;
+import io.murmur.security.audit.AuditLog;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Records the logins, denials and administrative commands of Redis clients in the audit log. Thread-safe. */
+public final class CommandAudit {
+
+    /** The administrative commands that lack the flag {@code ADMIN}, as in Redis. */
+    private static final Set<String> UNFLAGGED = Set.of(
+            "flushall",
+            "flushdb",
+            "script|flush",
+            "function|load",
+            "function|delete",
+            "function|flush",
+            "function|restore");
+
+    /** The commands with the flag {@code ADMIN} that change nothing. Monitoring tools send them all the time. */
+    private static final Set<String> INSPECTIONS = Set.of(
+            "acl|dryrun",
+            "acl|getuser",
+            "acl|list",
+            "acl|users",
+            "client|list",
+            "config|get",
+            "hotkeys|get",
+            "latency|doctor",
+            "latency|graph",
+            "latency|histogram",
+            "latency|history",
+            "latency|latest",
+            "slowlog|get",
+            "slowlog|len");
+
+    private static final int MAX_ARGUMENTS = 32;
+
+    private final AuditLog log;
+
+    public CommandAudit(AuditLog log) {
+        this.log = log;
+    }
+
+    /** Returns the client of a session, with its current user. */
+    private static Actor actor(ClientSession session) {
+        return Actor.of(
+                Actor.Protocol.REDIS, session.user(), session.connection().host());
+    }
+
+    /** Records that a session has presented the credentials of a user. */
+    public void recordLogin(ClientSession session, User user) {
+        log.record(Actor.of(Actor.Protocol.REDIS, user, session.connection().host())
+                .loggedIn());
+    }
+
+    /** Records that a client was rejected or disconnected, for a reason other than a failed login. */
+    public void recordRejection(ClientSession session, String reason) {
+        log.record(actor(session).rejected(reason));
+    }
+
+    /** Records a failed {@code AUTH} or {@code HELLO}. Call it on the session's event loop. */
+    public void recordFailedLogin(CommandCall call, WireCredentials credentials, Users users, String reason) {
+        ClientSession.Connection connection = call.session().connection();
+        log.record(
+                Actor.claiming(Actor.Protocol.REDIS, credentials, users, connection.host())
+                        .failedLogin(reason),
+                new AclLog.Details(
+                        "auth",
+                        "toplevel",
+                        call.request().name().toUpperCase(Locale.ROOT),
+                        credentials instanceof WireCredentials.Password password ? password.user() : "",
+                        connection.info().text()));
+    }
+
+    /** Records a command that lacks a permission. */
+    public void recordDenial(ClientSession session, ClientSession.Denial denial, boolean isFromScript) {
+        String context = isFromScript ? "lua" : session.transaction().isOpen() ? "multi" : "toplevel";
+        AuditEvent event = actor(session).denied(denial.command(), denial.cache(), denial.target(), denial.message());
+        String object = denial.reason().equals("command") ? denial.command() : event.target();
+        Runnable record = () -> log.record(
+                event,
+                new AclLog.Details(
+                        denial.reason(),
+                        context,
+                        object,
+                        event.actor().user(),
+                        session.connection().info().text()));
+        if (session.loop().inEventLoop()) {
+            record.run();
+        } else {
+            // Scripts run on other threads, but connection state may only be read on its event loop.
+            session.loop().execute(record);
+        }
+    }
+
+    /**
+     * Returns a command whose executions, or those of its subcommands, are recorded if they are administrative. This
+     * includes executions in transactions and scripts, and costs other commands nothing.
+     */
+    public Command audited(Command command) {
+        if (!command.subcommands().isEmpty()) {
+            return command.withSubcommands(this::audited);
+        }
+        return command.flags().contains(Command.Flag.ADMIN) || UNFLAGGED.contains(command.name())
+                ? command.wrappedBy(plain -> call -> run(plain, call))
+                : command;
+    }
+
+    private void run(Command command, CommandCall call) {
+        Actor actor = actor(call.session());
+        CommandCall recorded = call.child(reply -> {
+            AuditEvent event = actor.completed(
+                    type(command, call.request()),
+                    command.name(),
+                    call.cache().name(),
+                    target(command, call.request(), reply),
+                    reply instanceof Reply.Failed failed ? failed.text().split(" ", 2)[0] : null);
+            // A script may run several times before it commits.
+            call.afterCommit(() -> log.record(event));
+            call.reply(reply);
+        });
+        if (!call.isStaged()) {
+            recorded.runStep(() -> command.handler().run(recorded));
+            return;
+        }
+        // Other exceptions must reach the transaction, which uses them to run the script again.
+        try {
+            command.handler().run(recorded);
+        } catch (CommandException e) {
+            recorded.reply(e.reply());
+        }
+    }
+
+    private static AuditEvent.Type type(Command command, CommandRequest request) {
+        boolean isInspection = command.name().equals("acl|log")
+                ? request.size() < 3 || !request.is(2, "reset")
+                : INSPECTIONS.contains(command.name());
+        return isInspection ? AuditEvent.Type.INSPECTION : AuditEvent.Type.ADMIN;
+    }
+
+    /** Returns the arguments that cannot be secrets, cache values or code. */
+    private static String target(Command command, CommandRequest request, Reply reply) {
+        if (command.name().equals("function|load") || command.name().equals("function|restore")) {
+            return reply instanceof Reply.Bulk library ? text(library.bytes()) : "";
+        }
+        // The first argument names a user, setting or library. Later ones are known only if the command accepts them.
+        boolean areAllKnown =
+                !(reply instanceof Reply.Failed) && !command.name().equals("acl|dryrun");
+        List<byte[]> arguments = RedactedArguments.of(command, request);
+        return arguments.stream()
+                .skip(command.name().contains("|") ? 2 : 1)
+                .limit(areAllKnown ? MAX_ARGUMENTS : 1)
+                .map(CommandAudit::text)
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String text(byte[] bytes) {
+        return new String(bytes, 0, Math.min(bytes.length, AuditEvent.MAX_TEXT_LENGTH), StandardCharsets.UTF_8);
+    }
+}
