@@ -6,6 +6,11 @@ rule_files: [alerts.yml]
 
 scrape_configs:
   - job_name: murmur
+    # The nodes of compose.yaml run without security, so Prometheus has no credentials. With security on, use the token
+    # of a user with rights: { "*": [monitor] }. Never use the nodes' HTTP token, which can download all data.
+    # scheme: https
+    # tls_config: { ca_file: /etc/prometheus/murmur-ca.pem }
+    # authorization: { credentials_file: /etc/prometheus/murmur-token }
     dns_sd_configs:
       - names: [a1, a2, b1, b2, c1, c2, more-a, more-b, more-c]
         type: A

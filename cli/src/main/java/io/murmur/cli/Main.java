@@ -16,6 +16,7 @@ import io.murmur.cli.admin.ReplicasCommand;
 import io.murmur.cli.admin.RingCommand;
 import io.murmur.cli.admin.RolloutCommand;
 import io.murmur.cli.admin.StatusCommand;
+import io.murmur.cli.admin.TopCommand;
 import io.murmur.cli.admin.UpgradeCommand;
 import io.murmur.cli.admin.WatchCommand;
 import io.murmur.cli.common.Subcommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.ParameterException;
             ChangesCommand.class,
             ShellCommand.class,
             StatusCommand.class,
+            TopCommand.class,
             RingCommand.class,
             CacheCommand.class,
             WatchCommand.class,

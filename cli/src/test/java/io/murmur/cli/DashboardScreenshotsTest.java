@@ -154,6 +154,7 @@ class DashboardScreenshotsTest {
                 assertThat(browser.isTrue("window.isTheSame === true"))
                         .as("the page was not reloaded")
                         .isTrue();
+                assertThat(browser.pageErrors()).isEmpty();
                 isStopped.set(true);
                 load.join();
             }

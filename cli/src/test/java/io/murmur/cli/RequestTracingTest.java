@@ -114,7 +114,7 @@ class RequestTracingTest {
                                 .containsExactlyInAnyOrder("a", "b", "c");
                         assertThat(request.at("/steps").findValuesAsText("answer"))
                                 .containsOnly("held");
-                        assertThat(getJson(node, request.at("/page").asText()).at("/key"))
+                        assertThat(getJson(node, request.at("/href").asText()).at("/key"))
                                 .isEqualTo(request.at("/key"));
                     }
                 }

@@ -47,6 +47,21 @@ public final class Browser implements AutoCloseable {
     private static final List<Path> DRIVERS =
             List.of(Path.of("/usr/bin/chromedriver"), Path.of("/usr/local/bin/chromedriver"));
 
+    /** Logs an error whenever a text or an attribute gets the result of a missing or mistyped JSON property. */
+    private static final String REPORT_BROKEN_VALUES = """
+            new MutationObserver(changes => {
+              for (const {type, target, attributeName, addedNodes} of changes) {
+                const texts = type === 'attributes' ? [target.getAttribute(attributeName) ?? '']
+                  : type === 'characterData' ? [target.data]
+                  : [...addedNodes].map(node => node.outerHTML ?? node.textContent ?? '');
+                for (const text of texts) {
+                  const found = /.{0,60}(NaN|undefined|null|Infinity|∞|Invalid Date|\\[object ).{0,60}/.exec(text);
+                  if (found) console.error('broken value: ' + found[0]);
+                }
+              }
+            }).observe(document, {subtree: true, childList: true, characterData: true, attributes: true});
+            """;
+
     private final ChromeDriver driver;
 
     private Browser(ChromeDriver driver) {
@@ -78,7 +93,9 @@ public final class Browser implements AutoCloseable {
                 .usingDriverExecutable(Objects.requireNonNull(chromedriver).toFile())
                 .usingAnyFreePort()
                 .build();
-        return new Browser(new ChromeDriver(service, options));
+        Browser started = new Browser(new ChromeDriver(service, options));
+        started.addInitScript(REPORT_BROKEN_VALUES);
+        return started;
     }
 
     private static @Nullable Path firstExecutable(List<Path> paths) {
@@ -116,6 +133,12 @@ public final class Browser implements AutoCloseable {
         driver.get("http://127.0.0.1:" + httpPort + "/");
         await("the page is live", "document.body.dataset.link === 'live'");
         await("the ring is drawn", "document.getElementById('ring') !== null");
+    }
+
+    /** Leaves the page, and discards its errors. */
+    public void leave() {
+        driver.get("about:blank");
+        consoleErrors();
     }
 
     /** Evaluates JavaScript in the page. */
@@ -224,7 +247,8 @@ public final class Browser implements AutoCloseable {
     }
 
     /**
-     * Returns the console warnings and errors since the previous call, including Content Security Policy violations.
+     * Returns the console warnings and errors since the previous call. They include uncaught exceptions, violations of
+     * the Content Security Policy, and each {@code NaN} or {@code undefined} that the page has shown, however briefly.
      */
     public List<String> consoleErrors() {
         try (Stream<LogEntry> entries = driver.manage().logs().get(LogType.BROWSER).getAll().stream()) {
@@ -232,6 +256,13 @@ public final class Browser implements AutoCloseable {
                     .map(LogEntry::getMessage)
                     .toList();
         }
+    }
+
+    /** Returns the {@link #consoleErrors} except for failed requests, for tests that stop nodes. */
+    public List<String> pageErrors() {
+        return consoleErrors().stream()
+                .filter(error -> !error.contains("Failed to load resource"))
+                .toList();
     }
 
     /** Saves a PNG screenshot of the viewport. */

@@ -15,6 +15,7 @@ import io.murmur.transport.Transport;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -52,10 +53,15 @@ class DashboardRenderingTest {
     @AfterEach
     void stopServer() {
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        assertThat(browser.pageErrors()).isEmpty();
     }
 
     /** Serves the dashboard with a fixed state of the given cluster, and opens it. */
     private void open(FakeClusterState cluster) throws IOException {
+        open(cluster, events -> events);
+    }
+
+    private void open(FakeClusterState cluster, UnaryOperator<String> editEvents) throws IOException {
         DashboardFeed feed = cluster.feed();
         // Plan outside the request handler: a large ring takes seconds, and the dashboard reconnects after five.
         Ring ring = cluster.ring();
@@ -63,10 +69,22 @@ class DashboardRenderingTest {
                 + feed.state(cluster.snapshot(ring, null)).put("whole", true) + "\n\n";
         Routes routes = new Routes().add(new DashboardFiles());
         routes.get(
-                "/events", (request, reply) -> reply.stream("text/event-stream").send(events));
+                "/events", (request, reply) -> reply.stream("text/event-stream").send(editEvents.apply(events)));
         HttpServer server = new HttpServer(routes, new HttpAccess("", "", null), HttpServer.Bounds.DEFAULT);
         server.listen(group.next(), bootstrap -> Server.bind(bootstrap, "127.0.0.1", 0, "http.port"));
         browser.open(server.port());
+    }
+
+    /** Proves that the check after each browser test can fail. */
+    @Test
+    void detectsARenamedProperty() throws Exception {
+        FakeClusterState cluster = new FakeClusterState(16);
+        cluster.add("a", "zone");
+
+        open(cluster, events -> events.replace("keysRepairedByRounds", "keysMendedByRounds"));
+
+        assertThat(browser.pageErrors()).anyMatch(error -> error.contains("NaN keys"));
+        browser.leave();
     }
 
     /** A peer can gossip any name, including one that configuration validation would reject. */

@@ -135,11 +135,11 @@ class DashboardStreamTest {
                 .doesNotContainPattern("<script[^>]*>[^<]")
                 .doesNotContainPattern(" on[a-z]+=")
                 .doesNotContain("://");
-        assertThat(get(cluster.node("a"), "/static/picture.js").body())
-                .doesNotContain("innerHTML")
-                .doesNotContain("insertAdjacentHTML")
-                .doesNotContain("document.write")
-                .doesNotContain("eval(");
+        for (String script : List.of("common.js", "key.js", "picture.js", "data.js")) {
+            assertThat(get(cluster.node("a"), "/static/" + script).body())
+                    .contains("function ")
+                    .doesNotContain("innerHTML", "insertAdjacentHTML", "document.write", "eval(");
+        }
     }
 
     @Test

@@ -154,7 +154,7 @@ class DashboardTest {
     @Test
     void allControlsAreKeyboardAccessibleWithVisibleFocus() {
         List<String> focusOrder = new ArrayList<>();
-        for (int i = 0; i < 9; i++) {
+        for (int i = 0; i < 11; i++) {
             browser.type(Keys.TAB);
             focusOrder.add(browser.focused());
             assertThat(browser.isTrue("getComputedStyle(document.activeElement).outlineStyle !== 'none'"
@@ -165,6 +165,8 @@ class DashboardTest {
         assertThat(focusOrder)
                 .containsExactly(
                         "skip",
+                        "cluster-tab",
+                        "data-tab",
                         "theme",
                         "ring",
                         "lookup-cache",

@@ -7,6 +7,7 @@ import io.murmur.fixtures.Await;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,11 @@ class DashboardUpdatesTest {
         if (browser != null) {
             browser.close();
         }
+    }
+
+    @AfterEach
+    void assertNoPageErrors() {
+        assertThat(browser.pageErrors()).isEmpty();
     }
 
     /** Sets a marker that a page reload would erase. */

@@ -5,20 +5,27 @@ import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.client.Codec;
+import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
+import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.RespClient;
 import io.murmur.model.Key;
 import io.murmur.node.http.Route;
+import io.murmur.node.inspect.KeyNames;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +38,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
@@ -39,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -186,6 +195,70 @@ class HttpEndpointsTest {
             assertThat(section).as(route.path()).contains("curl ");
             route.parameters().forEach(parameter -> assertThat(section).contains("`" + parameter));
         }
+    }
+
+    // ---- Keys
+
+    private static JsonNode details(String key) {
+        return response(KeyNames.href("default", KeyNames.parse(key)));
+    }
+
+    @Test
+    void showsTypeSizeElementsAndExpiryOfAKey() throws IOException {
+        try (RespClient redis = new RespClient(cluster.node("b").respPort())) {
+            redis.run("SET text hello EX 3600");
+            redis.execute("SET", "long", "x".repeat(300_000));
+            redis.run("SADD set a b c");
+            redis.run("ZADD zset 1 a 2 b");
+            redis.run("RPUSH list a");
+            redis.run("XADD stream * a b");
+            List<String> hset = new ArrayList<>(List.of("HSET", "hash"));
+            IntStream.range(0, 5000).forEach(field -> hset.addAll(List.of("field-" + field, "v".repeat(100))));
+            redis.execute(hset.toArray(String[]::new));
+            redis.run("HPEXPIRE hash 1 FIELDS 1 field-7");
+            redis.run("HSET flat a b");
+            redis.run("HEXPIRE flat 3600 FIELDS 1 a");
+        }
+
+        assertThat(Stream.of("text", "long", "set", "zset", "list", "stream", "flat", "absent")
+                        .map(HttpEndpointsTest::details)
+                        .map(key ->
+                                key.path("type").asText() + key.path("elements").asText()))
+                .containsExactly("string", "string", "set3", "zset2", "list1", "stream1", "hash1", "none");
+        assertThat(details("text").path("bytes").asInt()).isEqualTo(5);
+        assertThat(details("text").path("ttlMillis").asInt()).isBetween(1, 3_601_000);
+        assertThat(details("text").toString()).doesNotContain("hello");
+        assertThat(details("long").path("bytes").asInt()).isEqualTo(300_000);
+        assertThat(details("flat").path("expires").isNull())
+                .as("only a field expires")
+                .isTrue();
+        Await.until(
+                "the expired field is not counted",
+                () -> details("hash").path("elements").asInt() == 4999);
+        assertThat(details("hash").path("bytes").asInt()).isGreaterThan(500_000);
+        assertThat(details("hash").path("copies")).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\\xff\\x00", "a/../b?c#d%41+ é", ".", ".."})
+    void linksToAnyKeyOfAJavaClient(String name) {
+        byte[] key = KeyNames.parse(name);
+        try (MurmurClient client = cluster.client()) {
+            client.cache("default", Codec.bytes(), Codec.bytes())
+                    .put(
+                            key,
+                            new byte[7],
+                            RequestOptions.defaults()
+                                    .consistency(ConsistencyLevel.ALL)
+                                    .tags("tag"));
+        }
+
+        JsonNode details =
+                response(URI.create(KeyNames.href("default", key)).normalize().toString());
+
+        assertThat(details.path("key").asText()).isEqualTo(name);
+        assertThat(details.findValuesAsText("bytes")).as("without the tags").containsExactly("7", "7", "7", "7");
+        assertThat(details.path("allAgree").asBoolean()).isTrue();
     }
 
     // ---- Ring

@@ -249,6 +249,11 @@ final class AdminHttpClient {
                 .body();
     }
 
+    /** Returns the contacted node's response for a percent-encoded path. */
+    JsonNode get(String path) throws IOException, InterruptedException {
+        return get(address, path, REQUEST_TIMEOUT);
+    }
+
     private JsonNode get(String from, String path, Duration timeout) throws IOException, InterruptedException {
         return sendForJson(from, getRequest(from, path, timeout));
     }

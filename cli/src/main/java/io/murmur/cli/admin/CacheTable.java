@@ -50,12 +50,15 @@ final class CacheTable {
         for (JsonNode group : cache.path("groups")) {
             JsonNode behind = group.path("behindSeconds");
             table.row(
-                    "group " + group.path("name").asText(),
+                    "group " + group.path("name").asText("(hidden)"),
                     (behind.isNumber() ? behind.asLong() + " s behind" : "initial snapshot in progress") + ", members: "
                             + group.path("members"));
         }
         cache.path("setAside")
-                .forEach(entry -> table.row("set aside", entry.path("key") + ", tries: " + entry.path("tries")));
+                .forEach(entry -> table.row(
+                        "set aside",
+                        (entry.has("key") ? '"' + entry.path("key").asText() + '"' : "(hidden)") + ", tries: "
+                                + entry.path("tries")));
     }
 
     private static String limit(JsonNode cache, String name) {

@@ -208,6 +208,9 @@ public final class Users {
             Set<Permission> granted = EnumSet.noneOf(Permission.class);
             for (String text : texts) {
                 Permission permission = PERMISSIONS.get(text);
+                if (permission == Permission.MONITOR && !cache.equals(User.ANY_CACHE)) {
+                    throw new IllegalArgumentException("monitor applies to the whole cluster; grant it on \"*\"");
+                }
                 if (permission != null) {
                     granted.add(permission);
                     continue;

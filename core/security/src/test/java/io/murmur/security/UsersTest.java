@@ -168,6 +168,7 @@ class UsersTest {
                 "- { name: a, token: sha256$12, rights: {} }                 | 64 hexadecimal digits",
                 "- { name: a, password: <P> }                                  | user 'a': 'rights' is required",
                 "- { name: a, password: <P>, rights: { o: read } }             | the rights on 'o' must be a list",
+                "- { name: a, password: <P>, rights: { o: [monitor] } } | monitor applies to the whole cluster",
                 "- { name: a, password: <P>, rights: { o: [reed] } }  | 'reed' is not one of read, write, monitor, admin",
                 "- { name: a, password: <P>, rights: { 'no no': [read] } }     | invalid cache name 'no no'",
                 "- { name: a, token: <T>, rights: { o: ['shop:*'] } }  | or a key rule in quotes",

@@ -167,7 +167,9 @@ public class HttpAccess {
     }
 
     private static @Nullable Response rejectionFor(User user, Route.AccessLevel required, HttpHeaders headers) {
-        Permission needed = required.isAdministration() ? Permission.ADMIN : Permission.MONITOR;
+        Permission needed = required.isAdministration() || required == Route.AccessLevel.PROCESS
+                ? Permission.ADMIN
+                : Permission.MONITOR;
         if (required == Route.AccessLevel.KEY || user.hasPermission(needed, User.ANY_CACHE)) {
             return checkCrossSiteRequest(required, headers);
         }

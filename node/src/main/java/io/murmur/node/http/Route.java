@@ -27,7 +27,9 @@ public record Route(
         KEY,
         /** Reads status. If security is on, requires the monitor permission. The endpoint hides key names. */
         READ,
-        /** Exposes cache values or the memory of the process. Always requires the token or an administrator. */
+        /** Pauses the process to show its internals. If security is on, requires an administrator. */
+        PROCESS,
+        /** Exposes cache values. Always requires the token or an administrator. */
         VALUES,
         /** Changes state. Always requires the token or an administrator, and a same-origin JSON request. */
         CHANGE;

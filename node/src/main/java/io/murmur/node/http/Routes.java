@@ -41,6 +41,11 @@ public final class Routes {
         return add(new Route(HttpMethod.GET, path, Route.AccessLevel.KEY, Set.of(parameters), endpoint));
     }
 
+    /** Adds a GET route that needs an administrator if security is on. */
+    public Routes getProcess(String path, HttpEndpoint endpoint, String... parameters) {
+        return add(new Route(HttpMethod.GET, path, Route.AccessLevel.PROCESS, Set.of(parameters), endpoint));
+    }
+
     /** Adds a GET route that exposes cache values and always requires authentication. */
     public Routes getValues(String path, HttpEndpoint endpoint, String... parameters) {
         return add(new Route(HttpMethod.GET, path, Route.AccessLevel.VALUES, Set.of(parameters), endpoint));

@@ -2,6 +2,7 @@ package io.murmur.node.inspect;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.Key;
+import io.murmur.model.SystemCache;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.nio.ByteBuffer;
@@ -10,6 +11,8 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Writes key names into an HTTP response, and hides those that the client may not read. Immutable. */
@@ -21,6 +24,7 @@ public final class KeyNames {
     /** Longer names are truncated. */
     private static final int MAX_SHOWN_BYTES = 512;
 
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|x(\\p{XDigit}{2}))");
     private static final HexFormat HEX = HexFormat.of();
     private static final HexFormat UPPER_HEX = HEX.withUpperCase();
 
@@ -42,7 +46,8 @@ public final class KeyNames {
 
     /** Returns whether the client may read an entry, and thus see its name and other text that belongs to it. */
     public boolean mayRead(String cache, byte[] key) {
-        return mayRead(cache);
+        return mayRead(cache)
+                || (user != null && !SystemCache.is(cache) && user.hasPermission(Permission.READ, cache, key));
     }
 
     /**
@@ -89,6 +94,15 @@ public final class KeyNames {
         return name.length > MAX_SHOWN_BYTES ? text + "…" : text.toString();
     }
 
+    /** Reverses {@link #printable} for a name that was not truncated. Any other backslash stands for itself. */
+    public static byte[] parse(String text) {
+        String oneCharPerByte = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return ESCAPE.matcher(oneCharPerByte)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        escape.group(1) == null ? "\\" : Character.toString(HexFormat.fromHexDigits(escape.group(1)))))
+                .getBytes(StandardCharsets.ISO_8859_1);
+    }
+
     private static void append(StringBuilder text, int character) {
         switch (Character.getType(character)) {
             case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR -> {
@@ -102,7 +116,9 @@ public final class KeyNames {
 
     /** Returns the HTTP path of an entry's details. */
     public static String href(String cache, byte[] key) {
-        StringBuilder path = new StringBuilder("/keys/").append(cache).append('/');
+        // Browsers remove the path segments "." and "..", even if the dots are encoded. The node decodes the slash.
+        boolean isDotSegment = key.length > 0 && key.length <= 2 && key[0] == '.' && key[key.length - 1] == '.';
+        StringBuilder path = new StringBuilder("/keys/").append(cache).append(isDotSegment ? "%2F" : "/");
         for (byte b : key) {
             if (b >= 0 && (Character.isLetterOrDigit(b) || "-._~".indexOf(b) >= 0)) {
                 path.append((char) b);

@@ -22,10 +22,21 @@ public final class DashboardFiles implements HttpEndpointGroup {
     private static final String POLICY =
             "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
+    private static final String SCRIPT = "text/javascript; charset=utf-8";
+
     private static final Map<String, String> FILES = Map.of(
-            "style.css", "text/css; charset=utf-8",
-            "picture.js", "text/javascript; charset=utf-8",
-            "icon.svg", "image/svg+xml");
+            "style.css",
+            "text/css; charset=utf-8",
+            "common.js",
+            SCRIPT,
+            "key.js",
+            SCRIPT,
+            "picture.js",
+            SCRIPT,
+            "data.js",
+            SCRIPT,
+            "icon.svg",
+            "image/svg+xml");
 
     @Override
     public void addTo(Routes routes) {

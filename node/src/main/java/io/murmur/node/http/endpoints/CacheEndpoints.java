@@ -13,6 +13,7 @@ import io.murmur.node.http.HttpResponder;
 import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.inspect.KeyNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -53,7 +54,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
         CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
         responder.respondAsync(cacheJson(cache)
                 .thenCombine(
-                        ConsumerGroupsJson.of(node, cache.name()),
+                        ConsumerGroupsJson.of(node, cache.name(), KeyNames.visibleTo(request.user())),
                         (cacheJson, consumers) -> Response.json(cacheJson.setAll(consumers))));
     }
 

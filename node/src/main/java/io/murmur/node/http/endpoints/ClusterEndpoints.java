@@ -62,7 +62,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
     private void locateKey(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
         CacheSettings cache =
                 RepairRequest.cache(node.caches(), Objects.requireNonNullElse(request.parameter("cache"), "default"));
-        Key key = RepairEndpoints.key(cache, request);
+        Key key = KeyEndpoint.key(cache, request);
         Ring ring = node.requireRing();
         render(responder, view -> json.keyLocation(ring, view.endpoints(), key, cache.replicas()));
     }

@@ -5,13 +5,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Throwables;
 import io.murmur.model.Cell;
+import io.murmur.node.inspect.KeyNames;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.feed.ConsumerGroupState;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.protocol.feed.WriteBehindRetry;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Renders a cache's consumer groups and the keys whose write-behind failed as JSON. */
 final class ConsumerGroupsJson {
@@ -20,12 +21,15 @@ final class ConsumerGroupsJson {
 
     /**
      * Returns a JSON object with the consumer groups ({@code groups}) and the keys whose write-behind failed
-     * ({@code setAside}). If they cannot be read, it contains only the error ({@code followersUnknown}).
+     * ({@code setAside}). If they cannot be read, it contains only the error ({@code followersUnknown}). Only
+     * clients that may read the cache see the names of groups and keys.
      */
-    static CompletableFuture<ObjectNode> of(NodeView node, String cache) {
+    static CompletableFuture<ObjectNode> of(NodeView node, String cache, KeyNames keys) {
         return read(node, ConsumerStateEntry.groups(cache))
-                .thenCompose(names -> groups(node, cache, names))
-                .thenCombine(read(node, ConsumerStateEntry.setAside(cache)), ConsumerGroupsJson::json)
+                .thenCompose(names -> groups(node, cache, names, keys.mayRead(cache)))
+                .thenCombine(
+                        read(node, ConsumerStateEntry.setAside(cache)),
+                        (groups, setAside) -> json(groups, setAside, keys))
                 .exceptionally(failure -> JsonNodeFactory.instance
                         .objectNode()
                         .put(
@@ -33,17 +37,19 @@ final class ConsumerGroupsJson {
                                 Throwables.getRootCause(failure).getMessage()));
     }
 
-    private static CompletableFuture<ArrayNode> groups(NodeView node, String cache, List<String> names) {
+    private static CompletableFuture<ArrayNode> groups(
+            NodeView node, String cache, List<String> names, boolean areNamesVisible) {
         CompletableFuture<ArrayNode> lines = CompletableFuture.completedFuture(JsonNodeFactory.instance.arrayNode());
         for (String name : names) {
             lines = lines.thenCombine(
                     read(node, ConsumerStateEntry.group(cache, name)),
-                    (all, group) -> all.add(line(name, group, node.clock().wallMillis())));
+                    (all, group) -> all.add(line(
+                            areNamesVisible ? name : null, group, node.clock().wallMillis())));
         }
         return lines;
     }
 
-    private static ObjectNode line(String name, ConsumerGroupState group, long nowMillis) {
+    private static ObjectNode line(@Nullable String name, ConsumerGroupState group, long nowMillis) {
         long consumedUntilMillis = group.caughtUpToMillis();
         return JsonNodeFactory.instance
                 .objectNode()
@@ -60,13 +66,11 @@ final class ConsumerGroupsJson {
      * Builds the JSON. Omits the write-behind error messages: database errors may quote values, and with security off
      * this endpoint requires no token.
      */
-    private static ObjectNode json(ArrayNode groups, List<WriteBehindRetry> keys) {
+    private static ObjectNode json(ArrayNode groups, List<WriteBehindRetry> setAside, KeyNames keys) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.set("groups", groups);
         ArrayNode lines = json.putArray("setAside");
-        keys.forEach(entry -> lines.addObject()
-                .put("key", new String(entry.key().bytes(), StandardCharsets.UTF_8))
-                .put("tries", entry.attempts()));
+        setAside.forEach(entry -> keys.write(lines.addObject(), entry.key()).put("tries", entry.attempts()));
         return json;
     }
 

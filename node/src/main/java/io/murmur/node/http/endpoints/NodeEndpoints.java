@@ -13,6 +13,7 @@ public final class NodeEndpoints {
                 .add(new ClusterEndpoints(node))
                 .add(new CacheEndpoints(node))
                 .add(new FeedEndpoints(node))
+                .add(new KeyEndpoint(node))
                 .add(new RepairEndpoints(node))
                 .add(new BackupEndpoints(node))
                 .add(new RequestEndpoints(node))

@@ -61,7 +61,7 @@ final class ProcessEndpoints implements HttpEndpointGroup {
 
     @Override
     public void addTo(Routes routes) {
-        routes.get("/threads", this::threads, "frames");
+        routes.getProcess("/threads", this::threads, "frames");
         // An embedded node may use a logging backend other than Logback.
         if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
             routes.get("/log-levels", (request, responder) -> responder.json(levels()));

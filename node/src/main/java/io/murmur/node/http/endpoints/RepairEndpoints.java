@@ -1,10 +1,6 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.EngineShard;
-import io.murmur.engine.ReplicaInspector;
-import io.murmur.model.CacheSettings;
-import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.http.EndpointRequest;
@@ -18,19 +14,16 @@ import io.murmur.node.http.endpoints.RepairJson.LocalPartition;
 import io.murmur.node.http.endpoints.RepairJson.PartitionDetails;
 import io.murmur.node.http.endpoints.RepairJson.PartitionFilter;
 import io.murmur.node.http.endpoints.RepairJson.SyncOfShard;
-import io.murmur.protocol.ClientReply;
-import io.murmur.quorum.plan.ReplicaPlan;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the endpoints that show hints, anti-entropy state and a key's replicas, and that start repairs. */
+/** Serves the endpoints that show hints and the anti-entropy state, and that start repairs. */
 final class RepairEndpoints implements HttpEndpointGroup {
 
     private final NodeView node;
@@ -64,7 +57,6 @@ final class RepairEndpoints implements HttpEndpointGroup {
                         responder.respondAsync(digests.json(node.requireRing()).thenApply(Response::json)));
         routes.get("/partitions", this::partitions, "only");
         routes.get("/partitions/{p}", this::partition);
-        routes.get("/keys/{cache}/{key}", this::key, "trace", "level");
         routes.get("/repairs/{id}", this::repair);
         routes.post("/repairs", this::startRepair);
     }
@@ -129,67 +121,6 @@ final class RepairEndpoints implements HttpEndpointGroup {
             throw HttpStatusException.notFound(RepairRequest.noPartition(text, ring));
         }
         return (int) partition;
-    }
-
-    private void key(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
-        CacheSettings cache = RepairRequest.cache(node.caches(), request.variable("cache"));
-        Ring ring = node.requireRing();
-        Key key = key(cache, request);
-        ReplicaPlan plan = new ReplicaPlan(ring, ring.partitionOf(key.slot()), ring.replication(cache), node.self());
-        TracedRead read = TracedRead.fromRequest(request, key, plan);
-        EngineShard shard = node.shards().get(node.shardOfSlot(key.slot()));
-        responder.respondAsync(shard.query(local -> inspect(local, key, cache.replicas(), read))
-                .thenCompose(inspection -> inspection)
-                .thenApplyAsync(
-                        inspection -> {
-                            ObjectNode page = json.key(key, inspection.copies(), inspection.purgeBoundaryMillis());
-                            if (inspection.reply() != null) {
-                                TracedRead.write(page, inspection.reply(), ring);
-                            }
-                            return Response.json(page);
-                        },
-                        node.httpWorker()));
-    }
-
-    /**
-     * The result of inspecting a key.
-     *
-     * @param purgeBoundaryMillis the local purge boundary of the key's slot
-     * @param reply the reply to the traced read, or null if none was requested
-     */
-    private record KeyInspection(
-            ReplicaInspector.Result copies,
-            long purgeBoundaryMillis,
-            @Nullable ClientReply reply) {}
-
-    /**
-     * Fetches every replica's copy of a key, and runs the optional traced read. Runs and completes on the key's shard.
-     */
-    private CompletableFuture<KeyInspection> inspect(
-            EngineShard shard, Key key, int replicas, @Nullable TracedRead read) {
-        CompletableFuture<ReplicaInspector.Result> copies = new CompletableFuture<>();
-        shard.replicaInspector().inspect(key, replicas, copies::complete);
-        return copies.thenCompose(seen -> {
-            long purgeBoundaryMillis =
-                    node.store().purgeBoundaries(shard.index()).of(key.slot());
-            if (read == null) {
-                return CompletableFuture.completedFuture(new KeyInspection(seen, purgeBoundaryMillis, null));
-            }
-            // Read only after inspecting the copies, because read repair may change them.
-            long deadlineNanos = node.clock().monotonicNanos()
-                    + node.configuration().readTimeout().toNanos();
-            return read.execute(shard, deadlineNanos)
-                    .thenApply(reply -> new KeyInspection(seen, purgeBoundaryMillis, reply));
-        });
-    }
-
-    /** Returns the key in the request path. */
-    static Key key(CacheSettings cache, EndpointRequest request) throws HttpStatusException {
-        try {
-            return new Key(cache.name(), request.variableBytes("key"));
-        } catch (IllegalArgumentException e) {
-            throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
-        }
     }
 
     private void repair(EndpointRequest request, HttpResponder responder) throws HttpStatusException {

@@ -9,23 +9,17 @@ import io.murmur.antientropy.SyncShard;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
 import io.murmur.engine.EngineShard;
-import io.murmur.engine.ReplicaInspector;
 import io.murmur.gossip.EndpointView;
 import io.murmur.handoff.DropReason;
 import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
-import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Counters;
-import io.murmur.model.Digest;
-import io.murmur.model.ExpiredStub;
-import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import io.murmur.storage.ReplicaStore;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,8 +36,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders the JSON of the hint and repair endpoints: {@code /hints}, {@code /anti-entropy}, {@code /partitions},
- * {@code /keys} and {@code /repairs}. Shard state is copied into records on the shard's event loop, so rendering can
+ * Renders the JSON of the hint and repair endpoints: {@code /hints}, {@code /anti-entropy}, {@code /partitions}
+ * and {@code /repairs}. Shard state is copied into records on the shard's event loop, so rendering can
  * run on any thread.
  */
 public final class RepairJson {
@@ -387,85 +381,6 @@ public final class RepairJson {
             ClusterJson.describe(line, ring, owner, gossiped.get(owner));
             line.put("reachable", one.reachable().contains(owner));
         }
-    }
-
-    // ---- a key
-
-    /**
-     * Renders each replica's copy of a key. A missing copy agrees with a deleted or expired cell that is older than the
-     * purge boundary, since that cell may have been purged.
-     *
-     * @param purgeBoundaryMillis the local purge boundary of the key's slot
-     */
-    ObjectNode key(Key key, ReplicaInspector.Result seen, long purgeBoundaryMillis) {
-        Cell newest = seen.newest();
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("cache", key.cache());
-        json.put("key", new String(key.bytes(), StandardCharsets.UTF_8));
-        json.put("slot", key.slot());
-        json.put("partition", seen.partition());
-        json.put("epoch", seen.ring().epoch());
-        boolean allAgree = true;
-        ArrayNode lines = JsonNodeFactory.instance.arrayNode();
-        for (ReplicaInspector.Copy copy : seen.copies()) {
-            ObjectNode line = lines.addObject();
-            line.put("name", Ring.nameOf(seen.ring(), copy.owner()));
-            line.put("id", copy.owner().toString());
-            line.put("role", copy.isNext() ? "next owner" : "owner");
-            switch (copy.response()) {
-                case ReplicaInspector.Response.Failed nothing -> {
-                    line.put("answered", false);
-                    line.put("why", nothing.reason());
-                    allAgree = false;
-                }
-                case ReplicaInspector.Response.Stored holds -> {
-                    line.put("answered", true);
-                    describe(line, holds.cell());
-                    boolean agrees = agrees(holds.cell(), newest, purgeBoundaryMillis);
-                    line.put("agrees", agrees);
-                    allAgree &= agrees;
-                }
-            }
-        }
-        json.put("allAgree", allAgree);
-        json.set("copies", lines);
-        return json;
-    }
-
-    private static boolean agrees(@Nullable Cell cell, @Nullable Cell newest, long purgeBoundaryMillis) {
-        if (newest == null) {
-            return true;
-        }
-        if (cell == null) {
-            return PurgeBoundaries.isPurgeable(newest, purgeBoundaryMillis);
-        }
-        return Digest.of(cell).equals(Digest.of(newest));
-    }
-
-    private void describe(ObjectNode line, @Nullable Cell cell) {
-        switch (cell) {
-            case null -> {
-                line.put("kind", "none");
-                return;
-            }
-            case Cell.Tombstone ignored -> line.put("kind", "tombstone");
-            case Cell.Live evictionTombstone
-            when Cell.isEvictionTombstone(evictionTombstone) -> line.put("kind", "evicted");
-            case Cell.Live live -> {
-                line.put("kind", "value");
-                line.put("bytes", ExpiredStub.isStub(live) ? 0 : live.value().length());
-                if (live.expiresAtMillis() == Cell.NEVER) {
-                    line.putNull("expires");
-                } else {
-                    line.put("expires", formatTime(ExpiredStub.originalExpiry(live)));
-                    line.put("expired", live.expiresAtMillis() <= clock.wallMillis());
-                }
-            }
-        }
-        line.put("version", cell.version().toString());
-        line.put("written", formatTime(cell.version().wallMillis()));
-        line.put("coordinator", cell.version().node().toString());
-        line.put("digest", String.format(Locale.ROOT, "%08x", Digest.of(cell).checksum()));
     }
 
     // ---- repairs

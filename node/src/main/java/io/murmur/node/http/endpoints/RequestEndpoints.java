@@ -8,6 +8,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.inspect.KeyNames;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.common.QuorumCounter;
 import java.util.Comparator;
@@ -33,11 +34,15 @@ final class RequestEndpoints implements HttpEndpointGroup {
         routes.get(
                 "/requests",
                 (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), InFlight::of)
-                        .thenApplyAsync(shards -> Response.json(inFlight(shards)), node.httpWorker())));
+                        .thenApplyAsync(
+                                shards -> Response.json(inFlight(shards, KeyNames.visibleTo(request.user()))),
+                                node.httpWorker())));
         routes.get(
                 "/requests/slow",
                 (request, responder) -> responder.respondAsync(EngineShard.queryAll(node.shards(), Slow::of)
-                        .thenApplyAsync(shards -> Response.json(slow(shards)), node.httpWorker())));
+                        .thenApplyAsync(
+                                shards -> Response.json(slow(shards, KeyNames.visibleTo(request.user()))),
+                                node.httpWorker())));
     }
 
     /** One shard's in-flight requests, sampled on its event loop. */
@@ -56,7 +61,7 @@ final class RequestEndpoints implements HttpEndpointGroup {
         }
     }
 
-    private ObjectNode inFlight(List<InFlight> shards) {
+    private ObjectNode inFlight(List<InFlight> shards, KeyNames keys) {
         ObjectNode json = json();
         json.put("underway", shards.stream().mapToInt(InFlight::number).sum());
         List<Trace> oldest = shards.stream()
@@ -64,11 +69,11 @@ final class RequestEndpoints implements HttpEndpointGroup {
                 .sorted(Comparator.comparingInt(Trace::micros).reversed())
                 .limit(MAX_TRACES)
                 .toList();
-        write(json.putArray("oldestFirst"), oldest);
+        write(json.putArray("oldestFirst"), oldest, keys);
         return json;
     }
 
-    private ObjectNode slow(List<Slow> shards) {
+    private ObjectNode slow(List<Slow> shards, KeyNames keys) {
         ObjectNode json = json();
         json.put("thresholdMillis", node.configuration().slowRequestThreshold().toMillis());
         json.put("sinceStart", shards.stream().mapToLong(Slow::sinceStart).sum());
@@ -78,7 +83,7 @@ final class RequestEndpoints implements HttpEndpointGroup {
                         .reversed())
                 .limit(MAX_TRACES)
                 .toList();
-        write(json.putArray("latestFirst"), latest);
+        write(json.putArray("latestFirst"), latest, keys);
         return json;
     }
 
@@ -92,8 +97,8 @@ final class RequestEndpoints implements HttpEndpointGroup {
                 .put("node", node.configuration().name());
     }
 
-    private void write(ArrayNode lines, List<Trace> traces) {
+    private void write(ArrayNode lines, List<Trace> traces, KeyNames keys) {
         Ring ring = node.ringIfFormed();
-        traces.forEach(trace -> TraceJson.write(lines.addObject(), trace, ring));
+        traces.forEach(trace -> TraceJson.write(lines.addObject(), trace, ring, keys));
     }
 }

@@ -1,31 +1,27 @@
 package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.inspect.KeyNames;
 import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.protocol.Trace.StepResponse;
 import io.murmur.protocol.Trace.TracedCall;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Renders request traces as JSON. Traces contain keys but never values. */
+/** Renders request traces as JSON. Traces contain the keys that the client may see, but never values. */
 final class TraceJson {
-
-    /** Longer keys are truncated; {@code keyBytes} gives the full length. */
-    private static final int MAX_KEY_BYTES = 512;
 
     private TraceJson() {}
 
     /** Adds a trace to the JSON object. Nodes that are not in {@code ring} are shown by id. */
-    static void write(ObjectNode json, Trace trace, @Nullable Ring ring) {
+    static void write(ObjectNode json, Trace trace, @Nullable Ring ring, KeyNames keys) {
         json.put("kind", RepairJson.label(trace.kind()));
-        describe(json, trace.key());
+        if (keys.write(json, trace.key()).has("key")) {
+            json.put("slot", trace.key().slot());
+        }
         json.put("partition", trace.partition());
         json.put("coordinator", Ring.nameOf(ring, trace.coordinator()));
         json.put("level", trace.level().toString());
@@ -68,30 +64,5 @@ final class TraceJson {
         if (step.response() instanceof StepResponse.Refused refused) {
             line.put("why", refused.failure().message());
         }
-    }
-
-    private static void describe(ObjectNode json, Key key) {
-        byte[] bytes = key.bytes();
-        json.put("cache", key.cache());
-        json.put(
-                "key", new String(Arrays.copyOf(bytes, Math.min(bytes.length, MAX_KEY_BYTES)), StandardCharsets.UTF_8));
-        json.put("keyBytes", bytes.length);
-        if (bytes.length <= MAX_KEY_BYTES) {
-            json.put("page", "/keys/" + key.cache() + "/" + percentEncoded(bytes));
-        }
-        json.put("slot", key.slot());
-    }
-
-    /** Percent-encodes arbitrary bytes as a URL path segment. */
-    private static String percentEncoded(byte[] bytes) {
-        StringBuilder encoded = new StringBuilder();
-        for (byte b : bytes) {
-            boolean isPlain = (b >= 'a' && b <= 'z')
-                    || (b >= 'A' && b <= 'Z')
-                    || (b >= '0' && b <= '9')
-                    || "-._~".indexOf(b) >= 0;
-            encoded.append(isPlain ? String.valueOf((char) b) : String.format(Locale.ROOT, "%%%02X", b));
-        }
-        return encoded.toString();
     }
 }

@@ -8,6 +8,7 @@ import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.inspect.KeyNames;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -63,7 +64,7 @@ record TracedRead(Key key, Consistency level) {
     /** Adds the read's trace or failure to the response. */
     static void write(ObjectNode page, ClientReply reply, @Nullable Ring ring) {
         if (reply instanceof ClientReply.One one && one.trace() != null) {
-            TraceJson.write(page.putObject("trace"), one.trace(), ring);
+            TraceJson.write(page.putObject("trace"), one.trace(), ring, KeyNames.ALL);
         } else if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed failed) {
             page.putObject("trace")
                     .put("outcome", failed.failure().name())

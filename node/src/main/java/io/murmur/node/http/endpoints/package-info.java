@@ -10,6 +10,8 @@
  *       caches and their change feeds.
  *   <li>{@link io.murmur.node.http.endpoints.RepairEndpoints}, {@link io.murmur.node.http.endpoints.DigestsEndpoint}:
  *       hints and anti-entropy repair.
+ *   <li>{@link io.murmur.node.http.endpoints.InspectEndpoints}, {@link io.murmur.node.http.endpoints.KeyEndpoint}:
+ *       questions about the data of all nodes, and the details of one key.
  *   <li>{@link io.murmur.node.http.endpoints.BackupEndpoints}: snapshots for backups.
  *   <li>{@link io.murmur.node.http.endpoints.RequestEndpoints}: traces of slow requests.
  *   <li>{@link io.murmur.node.http.endpoints.Metrics}: Prometheus metrics.

@@ -1,5 +1,7 @@
-// Renders the dashboard from /events: "ring" on each ring change, and "state" every second (full first, then deltas).
-// Names, zones, keys and errors are untrusted. Insert them only as text or attribute values, never as markup.
+// Renders the Cluster view from /events: "ring" on each ring change, and "state" every second (full first, then deltas).
+
+import {$, bytes, clockTime, count, duration, el, fetchJson, number, pairs, percent, plural, range, set, setText, show, svg, truncate} from "./common.js";
+import {keyDetails} from "./key.js";
 
 const HISTORY_MILLIS = 120_000;
 const SILENCE_MILLIS = 5_000;
@@ -7,70 +9,6 @@ const LOG_LINES = 12;
 const RECENT_KEYS = 6;
 const LABELLED_NODES = 20;
 const TAU = 2 * Math.PI;
-const SVG = "http://www.w3.org/2000/svg";
-
-const $ = id => document.getElementById(id);
-
-// ---- DOM helpers
-
-function fill(node, attributes, children) {
-  for (const [name, value] of Object.entries(attributes)) {
-    if (typeof value === "function") node.addEventListener(name, value);
-    else set(node, name, value);
-  }
-  node.append(...children.filter(child => child !== null && child !== undefined));
-  return node;
-}
-
-const el = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
-const svg = (tag, attributes = {}, ...children) => fill(document.createElementNS(SVG, tag), attributes, children);
-
-/** Sets or removes an attribute, without touching the DOM if the value is unchanged. */
-function set(node, name, value) {
-  if (value === null || value === undefined || value === false) node.removeAttribute(name);
-  else if (node.getAttribute(name) !== String(value)) node.setAttribute(name, value === true ? "" : value);
-}
-
-function setText(node, text) {
-  if (node.textContent !== text) node.textContent = text;
-}
-
-/** Replaces the children, unless they are the same. */
-function show(node, ...children) {
-  const next = node.cloneNode(false);
-  next.append(...children.filter(child => child !== null && child !== undefined));
-  if (!node.isEqualNode(next)) node.replaceChildren(...next.childNodes);
-}
-
-// ---- formatting
-
-const number = new Intl.NumberFormat("en", {maximumFractionDigits: 0});
-const short = new Intl.NumberFormat("en", {maximumSignificantDigits: 3, notation: "compact"});
-const count = value => value < 10_000 ? number.format(value) : short.format(value);
-const plural = (many, one, several = one + "s") => `${number.format(many)} ${many === 1 ? one : several}`;
-const range = (first, last) => first === last ? `${first}` : `${first}–${last}`;
-const clockTime = millis => new Date(millis).toLocaleTimeString("en-GB");
-const percent = share => `${(share * 100).toFixed(1)} %`;
-
-function bytes(value) {
-  const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  let unit = 0;
-  while (value >= 1024 && unit < units.length - 1) {
-    value /= 1024;
-    unit++;
-  }
-  return `${unit === 0 || value >= 100 ? value.toFixed(0) : value.toFixed(1)} ${units[unit]}`;
-}
-
-function duration(seconds) {
-  if (seconds <= 0) return "–";
-  if (seconds < 1e-3) return `${(seconds * 1e6).toFixed(0)} µs`;
-  if (seconds < 1) return `${(seconds * 1e3).toPrecision(3)} ms`;
-  if (seconds < 120) return `${seconds.toFixed(1)} s`;
-  return `${number.format(Math.round(seconds / 60))} min`;
-}
-
-const truncate = (text, max) => [...text].length <= max ? text : [...text].slice(0, max - 1).join("") + "…";
 
 // ---- model
 
@@ -150,7 +88,7 @@ const signClasses = kind => `${SIGNS[kind].hollow ? " hollow" : ""}${SIGNS[kind]
 function nodeIcon(id) {
   const node = model.nodes.get(id);
   const kind = node === undefined ? "unheard" : condition(node).sign;
-  return svg("svg", {class: "nodeIcon", viewBox: "-11 -11 22 22", "aria-hidden": "true"},
+  return svg("svg", {class: "icon", viewBox: "-11 -11 22 22", "aria-hidden": "true"},
     svg("g", {class: `glyph ${colourClass(id)}${signClasses(kind)}`},
       svg("path", {class: "shape", d: SIGNS[kind].shape}), svg("path", {class: "sign", d: SIGNS[kind].sign})));
 }
@@ -598,11 +536,8 @@ function unselect() {
 
 $("details-close").addEventListener("click", unselect);
 document.addEventListener("keydown", event => {
-  if (event.key === "Escape" && model.selection !== null) unselect();
+  if (event.key === "Escape" && model.selection !== null && !$("cluster-view").hidden) unselect();
 });
-
-const pairs = entries => el("dl", {class: "pairs"},
-  ...entries.filter(([, value]) => value !== undefined && value !== null && value !== "").flatMap(([term, value]) => [el("dt", {}, term), el("dd", {}, value)]));
 
 function drawDetails() {
   const selection = model.selection;
@@ -611,7 +546,9 @@ function drawDetails() {
   switch (selection.kind) {
     case "node": return drawNodeDetails(selection.id);
     case "arc": return drawArcDetails(selection.index);
-    case "key": return drawKeyDetails(selection);
+    case "key":
+      setText($("details-title"), `Key ${selection.key}`);
+      return show($("details-body"), ...keyDetails(selection, nodeIcon));
   }
 }
 
@@ -678,25 +615,14 @@ async function find(cache, key) {
 async function lookUp(selection) {
   const {cache, key} = selection;
   try {
-    const [copies, place] = await Promise.all([
-      fetchJson(`keys/${encodeURIComponent(cache)}/${encodeURIComponent(key)}`),
-      fetchJson(`ring/${encodeURIComponent(key)}?cache=${encodeURIComponent(cache)}`),
-    ]);
-    selection.page = {...copies, standIns: place.standIns};
+    // The encoded slash stops the browser from removing the keys "." and ".." from the path.
+    selection.page = await fetchJson(`keys/${encodeURIComponent(`${cache}/${key}`)}`);
     selection.error = undefined;
   } catch (error) {
     selection.page = undefined;
-    selection.error = error instanceof TypeError ? "the node is not responding" : error.message;
+    selection.error = error.message;
   }
   if (model.selection === selection) select(selection);
-}
-
-/** Fetches JSON from the node. Throws the node's error message on failure. */
-async function fetchJson(path) {
-  const response = await fetch(path);
-  const page = await response.json();
-  if (!response.ok) throw new Error(page.error ?? `the node returned HTTP ${response.status}`);
-  return page;
 }
 
 function remember(cache, key) {
@@ -708,38 +634,6 @@ function remember(cache, key) {
       $("lookup-key").value = one.key;
       find(one.cache, one.key);
     }}, one.key))));
-}
-
-function drawKeyDetails({cache, key, page, error}) {
-  setText($("details-title"), `Key ${key}`);
-  if (error !== undefined) {
-    show($("details-body"), el("p", {class: "error"}, error));
-    return;
-  }
-  if (page === undefined) {
-    show($("details-body"), el("p", {}, "Querying replicas…"));
-    return;
-  }
-  const isHeld = page.copies.some(copy => copy.answered && copy.kind !== "none");
-  const missing = page.copies.filter(copy => !copy.answered).length;
-  const verdict = page.allAgree ? isHeld ? "All replicas agree." : "No replica has this key."
-    : missing > 0 ? `${plural(missing, "replica")} did not respond.` : "Replicas differ.";
-  show($("details-body"),
-    el("p", {class: page.allAgree ? "verdict" : "verdict warn"}, verdict),
-    el("ul", {class: "copies", "aria-label": "Replicas"}, ...page.copies.map(copyLine)),
-    pairs([["Cache", cache], ["Slot", `${page.slot}, in partition ${page.partition}`],
-      ["Fallback nodes", page.standIns.map(node => node.name).join(", ") || "none"], ["Ring epoch", `${page.epoch}`]]));
-}
-
-function copyLine(copy) {
-  const what = !copy.answered ? el("span", {class: "bad"}, `no response: ${copy.why}`)
-    : copy.kind === "none" ? "not found"
-    : copy.kind === "tombstone" ? "deleted"
-    : copy.kind === "evicted" ? "evicted"
-    : `${bytes(copy.bytes)}${copy.expires ? `, ${copy.expired ? "expired" : "expires"} ${copy.expires}` : ""}`;
-  return el("li", {}, nodeIcon(copy.id), el("b", {}, copy.name, copy.role === "owner" ? "" : ` (${copy.role})`),
-    el("div", {}, el("div", {class: "what"}, what, copy.answered && !copy.agrees ? el("b", {class: "warn"}, " · stale or missing") : ""),
-      copy.version ? el("div", {class: "version"}, `written ${copy.written} · version ${copy.version}`) : null));
 }
 
 // ---- figures, zones, self-healing, table, log
@@ -1018,7 +912,7 @@ let width = 0;
 new ResizeObserver(() => {
   // Defer to the next frame, because drawing changes the observed size.
   requestAnimationFrame(() => {
-    if (stage.clientWidth !== width && model.ring !== null) {
+    if (stage.clientWidth > 0 && stage.clientWidth !== width && model.ring !== null) {
       width = stage.clientWidth;
       drawRing();
       if (model.selection?.kind === "arc") select(null);

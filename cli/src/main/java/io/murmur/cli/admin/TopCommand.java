@@ -1,0 +1,131 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cli.common.Subcommand;
+import io.murmur.model.Key;
+import io.murmur.node.inspect.KeyNames;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import org.jline.terminal.Size;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Implements {@code murmur top}: shows the hot keys, the space, the slow requests and the queues of the cluster. */
+@Command(
+        name = "top",
+        description = {
+            "Show the hot keys, the largest keys, slow requests, queues and locks of the whole cluster.",
+            "",
+            "Refreshes until Ctrl-C, or prints once if the output is not a terminal. With security on, it needs the"
+                    + " monitor permission, and shows only the names of keys that the user may read."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  ./murmur top",
+            "  ./murmur top --once --rows 20",
+            "  ./murmur top --key user:17 --cache sessions"
+        })
+public final class TopCommand extends Subcommand {
+
+    private static final String CURSOR_HOME = "\033[H";
+    private static final String ERASE_LINE = "\033[K";
+    private static final String ERASE_BELOW = "\033[J";
+
+    @Mixin
+    private AdminHttpClient node = new AdminHttpClient();
+
+    @Option(names = "--once", description = "print once, even on a terminal")
+    private boolean isOnce;
+
+    @Option(names = "--json", description = "print the raw JSON responses once")
+    private boolean isJson;
+
+    @Option(names = "--rows", paramLabel = "N", description = "maximum length of each list (default: ${DEFAULT-VALUE})")
+    private int rows = 10;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "SECONDS",
+            description = "time between refreshes (default: ${DEFAULT-VALUE})")
+    private int intervalSeconds = 2;
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "show this key's type, size, expiry and replicas; write it as in the lists, with \\xNN for"
+                    + " a byte and \\\\ for a backslash")
+    private @Nullable String key;
+
+    @Option(names = "--cache", paramLabel = "NAME", description = "the cache of --key (default: ${DEFAULT-VALUE})")
+    private String cache = "default";
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (rows < 1 || intervalSeconds < 1) {
+            throw new ParameterException(command(), "--rows and --interval must be at least 1");
+        }
+        if (!Key.isValidCache(cache)) {
+            throw new ParameterException(command(), "invalid cache name '" + cache + "'");
+        }
+        JsonNode answer = key == null ? askAll() : node.get(KeyNames.href(cache, KeyNames.parse(key)));
+        PrintWriter out = out();
+        if (isJson) {
+            // Escaping also covers the control characters above ASCII, which some terminals interpret.
+            out.println(AdminHttpClient.JSON
+                    .writerWithDefaultPrettyPrinter()
+                    .with(JsonWriteFeature.ESCAPE_NON_ASCII)
+                    .writeValueAsString(answer));
+        } else if (key != null) {
+            TopReport.keyDetails(answer).forEach(out::println);
+        } else if (isOnce || !Boolean.getBoolean("murmur.terminal")) {
+            new TopReport(answer).lines(rows).forEach(out::println);
+        } else {
+            refreshForever(new TopReport(answer), out);
+        }
+        out.flush();
+        return 0;
+    }
+
+    private ObjectNode askAll() throws IOException, InterruptedException {
+        ObjectNode answers = AdminHttpClient.JSON.createObjectNode();
+        answers.set("hotKeys", node.get("/inspect/hot-keys"));
+        answers.set("space", node.get("/inspect/space"));
+        answers.set("slow", node.get("/requests/slow"));
+        answers.set("queues", node.get("/inspect/queues"));
+        return answers;
+    }
+
+    /** Redraws the screen until the process is interrupted. Keeps the last report while the node does not respond. */
+    private void refreshForever(TopReport first, PrintWriter out) throws IOException, InterruptedException {
+        try (Terminal terminal = TerminalBuilder.builder()
+                .name("murmur")
+                .provider("exec")
+                .dumb(true)
+                .build()) {
+            TopReport report = first;
+            String problem = null;
+            while (true) {
+                Size size = terminal.getSize();
+                List<String> lines = report.screen(rows, size.getColumns(), size.getRows(), problem);
+                out.print(CURSOR_HOME + String.join(ERASE_LINE + "\n", lines) + ERASE_LINE + "\n" + ERASE_BELOW);
+                out.flush();
+                Thread.sleep(intervalSeconds * 1000L);
+                try {
+                    report = new TopReport(askAll());
+                    problem = null;
+                } catch (IOException e) {
+                    problem = "Not up to date: " + e.getMessage();
+                }
+            }
+        }
+    }
+}

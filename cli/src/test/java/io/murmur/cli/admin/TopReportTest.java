@@ -1,0 +1,55 @@
+package io.murmur.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TopReportTest {
+
+    private final ObjectNode answers = AdminHttpClient.JSON.createObjectNode();
+    private final ArrayNode hotKeys = answers.putObject("hotKeys").putArray("keys");
+    private final TopReport report = new TopReport(answers);
+
+    @Test
+    void printsNoControlCharacters() {
+        String hostile = "\033[2J\r\n" + Character.toString(0x9B) + Character.toString(0x202E) + "x";
+        hotKeys.addObject().put("key", hostile);
+        ObjectNode slow = answers.putObject("slow");
+        slow.putArray("missing").addObject().put("node", hostile).put("reason", hostile);
+        slow.putArray("latestFirst").addObject().put("command", hostile);
+
+        assertThat(report.lines(10))
+                .allMatch(line -> line.matches("[ -~]*"))
+                .filteredOn(line -> line.contains("?[2J????x"))
+                .hasSize(3);
+        assertThat(report.screen(10, 80, 24, hostile).getFirst()).isEqualTo("?[2J????x");
+    }
+
+    @Test
+    void showsHiddenKeysAndMissingNodes() {
+        hotKeys.addObject().put("cache", "orders").put("hidden", true).put("readsPerSecond", 12);
+        ObjectNode space = answers.putObject("space");
+        space.putArray("nodes").add("a").add("b");
+        space.putArray("missing").addObject().put("node", "c").put("reason", "down");
+
+        assertThat(String.join("\n", report.lines(10)))
+                .contains("Answers of 2 of 3 nodes", "Missing: c (down)")
+                .containsPattern("12\\.0 +- +- +orders +\\(hidden\\)");
+    }
+
+    @Test
+    void shortensTheListsToFitTheTerminal() {
+        for (int key = 0; key < 50; key++) {
+            hotKeys.addObject().put("key", key + "k".repeat(200));
+        }
+
+        List<String> screen = report.screen(50, 80, 24, null);
+
+        assertThat(screen).hasSize(23).allMatch(line -> line.length() < 80).contains("QUEUES AND LOCKS");
+        assertThat(report.screen(50, 0, 0, null)).isEqualTo(screen);
+        assertThat(report.screen(50, 10, 3, null)).hasSize(2);
+    }
+}

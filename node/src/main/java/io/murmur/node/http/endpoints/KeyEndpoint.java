@@ -1,0 +1,145 @@
+package io.murmur.node.http.endpoints;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.datatypes.collection.ElementList;
+import io.murmur.datatypes.collection.HashFields;
+import io.murmur.datatypes.collection.MemberSet;
+import io.murmur.datatypes.collection.ScoredMembers;
+import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.engine.EngineShard;
+import io.murmur.engine.ReplicaInspector;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.DataType;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.http.EndpointRequest;
+import io.murmur.node.http.HttpEndpointGroup;
+import io.murmur.node.http.HttpResponder;
+import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.http.Response;
+import io.murmur.node.http.Routes;
+import io.murmur.node.inspect.KeyNames;
+import io.murmur.protocol.ClientReply;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /keys/{cache}/{key}}: a key's type, size and expiry, and its copy on each replica. The response has no
+ * value, and needs only the permission to read that key.
+ */
+final class KeyEndpoint implements HttpEndpointGroup {
+
+    private final NodeView node;
+
+    KeyEndpoint(NodeView node) {
+        this.node = node;
+    }
+
+    @Override
+    public void addTo(Routes routes) {
+        routes.getKey("/keys/{cache}/{key}", this::serve, "trace", "level");
+    }
+
+    /** Returns the key in the request path. */
+    static Key key(CacheSettings cache, EndpointRequest request) throws HttpStatusException {
+        try {
+            return new Key(cache.name(), request.variableBytes("key"));
+        } catch (IllegalArgumentException e) {
+            throw HttpStatusException.badRequest(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void serve(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
+        String name = request.variable("cache");
+        Ring ring = node.requireRing();
+        CacheSettings cache = name.equals(Caches.LOCKS) ? Caches.locks(ring) : RepairRequest.cache(node.caches(), name);
+        Key key = key(cache, request);
+        if (!KeyNames.visibleTo(request.user()).mayRead(name, key.bytes())) {
+            throw new HttpStatusException(
+                    HttpResponseStatus.FORBIDDEN, "the user may not read this key of cache '" + name + "'");
+        }
+        ReplicaPlan plan = new ReplicaPlan(ring, ring.partitionOf(key.slot()), ring.replication(cache), node.self());
+        TracedRead read = TracedRead.fromRequest(request, key, plan);
+        EngineShard shard = node.shards().get(node.shardOfSlot(key.slot()));
+        responder.respondAsync(shard.query(local -> inspect(local, key, cache, read))
+                .thenCompose(inspection -> inspection)
+                .thenApply(Response::json));
+    }
+
+    /** Reads every replica's copy of a key. Runs on the key's shard, and completes on the HTTP worker. */
+    private CompletableFuture<ObjectNode> inspect(
+            EngineShard shard, Key key, CacheSettings cache, @Nullable TracedRead read) {
+        CompletableFuture<ReplicaInspector.Result> copies = new CompletableFuture<>();
+        shard.replicaInspector().inspect(key, cache.replicas(), copies::complete);
+        return copies.thenCompose(seen -> {
+            long nowMillis = node.engine().clock().wallMillis();
+            long deadlineNanos = node.clock().monotonicNanos()
+                    + node.configuration().readTimeout().toNanos();
+            KeyJson json = new KeyJson(
+                    key,
+                    cache,
+                    seen,
+                    nowMillis,
+                    node.store().purgeBoundaries(shard.index()).of(key.slot()));
+            // Read only after inspecting the copies, because read repair may change them.
+            CompletableFuture<Optional<ClientReply>> traced = read == null
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : read.execute(shard, deadlineNanos).thenApply(Optional::of);
+            return countElements(shard, key, json.value(), deadlineNanos)
+                    .thenCombineAsync(
+                            traced,
+                            (elements, reply) -> {
+                                ObjectNode page = json.render(elements);
+                                reply.ifPresent(present -> TracedRead.write(page, present, seen.ring()));
+                                return page;
+                            },
+                            node.httpWorker());
+        });
+    }
+
+    /**
+     * Counts the elements of a collection. Its root has the number, so pages are read only to subtract expired
+     * elements. The result is empty for any other value, or if those pages are unavailable.
+     */
+    private CompletableFuture<Optional<Integer>> countElements(
+            EngineShard shard, Key key, Cell.@Nullable Live value, long deadlineNanos) {
+        if (value == null || !value.value().isCollection()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        CompletableFuture<Optional<Integer>> count = new CompletableFuture<>();
+        AtomicExecutor pages = node.engine().pages().newOperation(shard.loop());
+        pages.read(
+                key,
+                value,
+                deadlineNanos,
+                cell -> cell == null || !cell.value().isCollection()
+                        ? 0
+                        : decoder(cell)
+                                .of(cell, node.engine().clock().wallMillis(), pages.pages(key))
+                                .size(),
+                outcome -> count.complete(
+                        outcome instanceof CasOutcome.Done<Integer> done
+                                ? Optional.of(done.result())
+                                : Optional.empty()));
+        return count;
+    }
+
+    private static StoredCollection.Decoder<? extends StoredCollection> decoder(Cell.Live collection) {
+        return switch (DataType.of(collection.value())) {
+            case HASH -> HashFields::of;
+            case SET -> MemberSet::of;
+            case SORTED_SET -> ScoredMembers::of;
+            case LIST -> ElementList::of;
+            case STREAM -> EntryStream::of;
+            case STRING -> throw new IllegalArgumentException("not a collection");
+        };
+    }
+}
