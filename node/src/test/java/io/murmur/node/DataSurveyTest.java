@@ -210,7 +210,8 @@ class DataSurveyTest {
                                             == 2)
                     .path("locks");
 
-            assertThat(fields(locks.get(0), "key", "kind", "href")).isEqualTo("lock:invoice lock -");
+            assertThat(fields(locks.get(0), "key", "kind", "href"))
+                    .isEqualTo("lock:invoice lock /keys/murmur.locks/lock%3Ainvoice");
             assertThat(locks.at("/0/holders/0").asText())
                     .matches("billing at 127.0.0.1:\\d+, token " + lock.fencingToken());
             assertThat(fields(row(locks, "kind", "write-lock"), "key", "waiters"))

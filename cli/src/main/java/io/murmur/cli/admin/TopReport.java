@@ -59,7 +59,7 @@ record TopReport(JsonNode answers) {
                 table(hot.path("contended"), rows, rate("conflicts/s", "conflictsPerSecond"), CACHE, KEY));
         section(
                 lines,
-                "SPACE" + age(space),
+                "SPACE" + freshness(space),
                 table(space.path("caches"), rows, SIZE, text("keys", "keys"), size("limit", "maxBytes"), CACHE),
                 table(
                         space.path("largest"),
@@ -96,7 +96,7 @@ record TopReport(JsonNode answers) {
                         KEY));
         section(
                 lines,
-                "QUEUES AND LOCKS" + age(queues),
+                "QUEUES AND LOCKS" + freshness(queues),
                 table(
                         queues.path("queues"),
                         rows,
@@ -112,6 +112,7 @@ record TopReport(JsonNode answers) {
                         queues.path("locks"),
                         rows,
                         text("waiters", "waiters"),
+                        number("held", "heldMillis", TopReport::duration),
                         text("kind", "kind"),
                         KEY,
                         new Column("holders", TopReport::holders)));
@@ -265,9 +266,11 @@ record TopReport(JsonNode answers) {
         return Streams.stream(lock.path("holders")).map(JsonNode::asText).collect(Collectors.joining(", "));
     }
 
-    private static String age(JsonNode answer) {
+    private static String freshness(JsonNode answer) {
         double millis = answer.path("ageMillis").asDouble();
-        return millis < 1000 ? "" : ": measured " + duration(millis) + " ago";
+        int percent = (int) (100 * answer.path("coverage").asDouble(1));
+        return (millis < 1000 ? "" : ", measured " + duration(millis) + " ago")
+                + (percent < 100 ? ", only " + percent + " % of the data is scanned" : "");
     }
 
     private static String duration(double millis) {

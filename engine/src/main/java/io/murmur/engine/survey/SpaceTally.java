@@ -1,12 +1,8 @@
 package io.murmur.engine.survey;
 
-import io.murmur.datatypes.collection.ElementList;
-import io.murmur.datatypes.collection.HashFields;
-import io.murmur.datatypes.collection.MemberSet;
-import io.murmur.datatypes.collection.ScoredMembers;
-import io.murmur.datatypes.collection.StoredCollection;
-import io.murmur.datatypes.stream.EntryStream;
+import io.murmur.datatypes.operation.CollectionSizes;
 import io.murmur.datatypes.tree.MemoryPages;
+import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.engine.survey.SpaceSummary.CacheSpace;
 import io.murmur.engine.survey.SpaceSummary.LargeKey;
 import io.murmur.model.CacheSizeLimit;
@@ -47,24 +43,15 @@ final class SpaceTally {
             largest.remove();
         }
         DataType type = value.isCollection() ? DataType.of(value) : DataType.STRING;
-        largest.add(new LargeKey(key.cache(), key.bytes(), type.redisName(), bytes, elements(type, cell, nowMillis)));
+        largest.add(new LargeKey(key.cache(), key.bytes(), type.redisName(), bytes, elements(cell, nowMillis)));
     }
 
-    private static @Nullable Long elements(DataType type, Cell.Live cell, long nowMillis) {
-        StoredCollection.Decoder<? extends StoredCollection> decoder = switch (type) {
-            case STRING -> null;
-            case HASH -> HashFields::of;
-            case SET -> MemberSet::of;
-            case SORTED_SET -> ScoredMembers::of;
-            case LIST -> ElementList::of;
-            case STREAM -> EntryStream::of;
-        };
+    private static @Nullable Long elements(Cell.Live cell, long nowMillis) {
         try {
-            return decoder == null
-                    ? null
-                    : Long.valueOf(
-                            decoder.of(cell, nowMillis, MemoryPages.none()).size());
-        } catch (RuntimeException missingPagesOrMalformed) {
+            return CollectionSizes.of(cell, nowMillis, MemoryPages.none())
+                    .map(Long::valueOf)
+                    .orElse(null);
+        } catch (MissingPages e) {
             return null;
         }
     }

@@ -8,7 +8,6 @@ import io.murmur.engine.survey.LockStatus;
 import io.murmur.engine.survey.QueueReport;
 import io.murmur.engine.survey.QueueStatus;
 import io.murmur.engine.survey.SurveyPace;
-import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -118,9 +117,6 @@ public final class QueuesQuery implements ClusterQuery<QueuesQuery.Answer> {
 
     private static void writeLock(ObjectNode line, LockStatus lock, Map<Long, String> clients, KeyNames keys) {
         keys.write(line, lock.cache(), lock.key()).put("kind", lock.kind());
-        if (Caches.isInternal(lock.cache())) {
-            line.remove("href");
-        }
         ArrayNode holders = line.putArray("holders");
         if (!line.has("hidden")) {
             for (LockStatus.Holder holder : lock.holders()) {

@@ -2,18 +2,12 @@ package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.atomic.CasOutcome;
-import io.murmur.datatypes.collection.ElementList;
-import io.murmur.datatypes.collection.HashFields;
-import io.murmur.datatypes.collection.MemberSet;
-import io.murmur.datatypes.collection.ScoredMembers;
-import io.murmur.datatypes.collection.StoredCollection;
+import io.murmur.datatypes.operation.CollectionSizes;
 import io.murmur.datatypes.page.AtomicExecutor;
-import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.DataType;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
@@ -111,35 +105,15 @@ final class KeyEndpoint implements HttpEndpointGroup {
      */
     private CompletableFuture<Optional<Integer>> countElements(
             EngineShard shard, Key key, Cell.@Nullable Live value, long deadlineNanos) {
-        if (value == null || !value.value().isCollection()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
         CompletableFuture<Optional<Integer>> count = new CompletableFuture<>();
         AtomicExecutor pages = node.engine().pages().newOperation(shard.loop());
         pages.read(
                 key,
                 value,
                 deadlineNanos,
-                cell -> cell == null || !cell.value().isCollection()
-                        ? 0
-                        : decoder(cell)
-                                .of(cell, node.engine().clock().wallMillis(), pages.pages(key))
-                                .size(),
+                cell -> CollectionSizes.of(cell, node.engine().clock().wallMillis(), pages.pages(key)),
                 outcome -> count.complete(
-                        outcome instanceof CasOutcome.Done<Integer> done
-                                ? Optional.of(done.result())
-                                : Optional.empty()));
+                        outcome instanceof CasOutcome.Done<Optional<Integer>> done ? done.result() : Optional.empty()));
         return count;
-    }
-
-    private static StoredCollection.Decoder<? extends StoredCollection> decoder(Cell.Live collection) {
-        return switch (DataType.of(collection.value())) {
-            case HASH -> HashFields::of;
-            case SET -> MemberSet::of;
-            case SORTED_SET -> ScoredMembers::of;
-            case LIST -> ElementList::of;
-            case STREAM -> EntryStream::of;
-            case STRING -> throw new IllegalArgumentException("not a collection");
-        };
     }
 }

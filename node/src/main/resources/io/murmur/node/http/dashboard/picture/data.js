@@ -10,7 +10,7 @@ const POLL_MILLIS = 2_000;
 /** Formats a value that the node omits if it is unknown. */
 const optional = (value, format) => value === undefined || value === null ? "–" : format(value);
 const rate = value => value > 0 && value < 9.95 ? value.toFixed(1) : count(value);
-const millis = value => duration(value / 1e3);
+const millis = value => value > 0 ? duration(value / 1e3) : "0 s";
 const faint = text => el("span", {class: "faint"}, text);
 const hidden = () => el("i", {class: "faint", title: "Names need the read permission"}, "hidden");
 const note = (...parts) => {
@@ -56,7 +56,10 @@ function cause(request) {
 // A list shows `rows` elements of the response's array `field`. Without any, it shows the text `empty`, or is hidden.
 // A column is [heading, function that returns the cell's content, optional CSS class].
 
-const measured = page => page.ageMillis >= 1000 ? `measured ${millis(page.ageMillis)} ago` : "";
+const measured = page => [
+  page.coverage < 1 && `only ${Math.floor(100 * page.coverage)} % of the data is scanned`,
+  page.ageMillis >= 1000 && `measured ${millis(page.ageMillis)} ago`,
+].filter(Boolean).join(", ");
 
 const QUESTIONS = [
   {
@@ -79,7 +82,7 @@ const QUESTIONS = [
     id: "space", path: "inspect/space", summary: measured,
     lists: [
       {field: "caches", rows: 3, empty: "No cache has been measured yet.", columns: [
-        ["Caches", line => line.cache],
+        ["Caches", line => line.coverage < 1 ? [line.cache, " ", faint("incomplete")] : line.cache],
         ["Limit", line => optional(line.maxBytes, bytes)],
         ["Keys", line => count(line.keys)],
         ["Size", line => bytes(line.bytes)],
@@ -120,11 +123,13 @@ const QUESTIONS = [
         ["Length", line => optional(line.length, count)],
         ["Lag", line => optional(line.lag, lag => el("b", {class: lag > 0 && "warn"}, count(lag)))],
         ["Pending", line => optional(line.pending, count)],
-        ["Oldest", line => optional(line.oldestAgeMillis, millis)],
+        ["Oldest", line => optional(line.oldestAgeMillis, age => line.kind === "list" && age > 0 ? `≥ ${millis(age)}` : millis(age))],
       ]},
       {field: "locks", rows: 2, columns: [
-        ["Held locks", line => [keyLink(line), note(line.kind, ...line.holders ?? [])]],
-        ["Waiters", line => count(line.waiters)],
+        ["Held locks", line => [keyLink(line), " ", faint(line.kind), note(...line.holders)]],
+        ["Holders", line => count(line.holderCount)],
+        ["Waiters", line => optional(line.waiters, count)],
+        ["Held for", line => optional(line.heldMillis, millis)],
       ]},
     ],
   },
