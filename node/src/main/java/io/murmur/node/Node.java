@@ -31,6 +31,7 @@ import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.inspect.HotKeysQuery;
 import io.murmur.node.inspect.QueuesQuery;
+import io.murmur.node.inspect.SecurityQuery;
 import io.murmur.node.inspect.SpaceQuery;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.node.net.DescriptorShares;
@@ -322,6 +323,7 @@ public final class Node implements NodeView, AutoCloseable {
                 clock,
                 ClusterInspector.TIMEOUT));
         engine.onInspect(created::receive);
+        created.register(new SecurityQuery(security));
         return created;
     }
 
@@ -659,8 +661,8 @@ public final class Node implements NodeView, AutoCloseable {
         return resp == null ? null : resp.server();
     }
 
-    @Nullable
-    public Security security() {
+    @Override
+    public @Nullable Security security() {
         return security;
     }
 

@@ -39,13 +39,23 @@ public final class TestCertificateAuthority {
     }
 
     public Tls.Identity issue(String name, UnaryOperator<CertificateBuilder> changes) throws Exception {
+        return issue(name, "127.0.0.1", changes);
+    }
+
+    /** Issues a certificate that is valid only for the given IP address. */
+    public Tls.Identity issueFor(String name, String address) throws Exception {
+        return issue(name, address, builder -> builder);
+    }
+
+    private Tls.Identity issue(String name, String address, UnaryOperator<CertificateBuilder> changes)
+            throws Exception {
         Instant now = Instant.now();
         X509Bundle issued = changes.apply(new CertificateBuilder()
                         .ecp256()
                         .subject("CN=" + name)
                         .notBefore(now.minus(30, ChronoUnit.DAYS))
                         .notAfter(now.plus(365, ChronoUnit.DAYS))
-                        .addSanIpAddress("127.0.0.1"))
+                        .addSanIpAddress(address))
                 .buildIssuedBy(root);
         // Replace the files as an operator would: first the certificate, then the key.
         Files.writeString(folder.resolve(name + ".pem"), issued.getCertificatePEM());

@@ -141,6 +141,10 @@ final class AdminHttpClient {
         return get(member.http(), "/cluster/safe-to-stop", MEMBER_VIEW_TIMEOUT);
     }
 
+    SecurityStatus security() throws IOException, InterruptedException {
+        return new SecurityStatus(get(address, "/inspect/security", REQUEST_TIMEOUT));
+    }
+
     JsonNode ring() throws IOException, InterruptedException {
         return get(address, "/ring", REQUEST_TIMEOUT);
     }

@@ -41,10 +41,21 @@ public final class StatusCommand extends Subcommand {
             description = "only check whether this node may be stopped now: exit with 0 if so, and with 4 if not")
     private @Nullable String nodeToStop;
 
+    @Option(
+            names = "--security",
+            description =
+                    "only show each node's security mode and CAs, and the clients without TLS or login: exit with 0"
+                            + " if security may be turned on, and with 4 if not")
+    private boolean showsSecurity;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (json && nodeToStop != null) {
-            throw new ParameterException(command(), "--json and --safe-to-stop cannot be combined");
+        if ((json || showsSecurity) && nodeToStop != null) {
+            throw new ParameterException(
+                    command(), (json ? "--json" : "--security") + " and --safe-to-stop cannot be combined");
+        }
+        if (showsSecurity) {
+            return checkSecurity(node.security(), out());
         }
         ClusterStatus status = node.clusterWithProgress();
         PrintWriter out = out();
@@ -105,6 +116,16 @@ public final class StatusCommand extends Subcommand {
         StopSafety.query(node, status).print(out);
         out.flush();
         return 0;
+    }
+
+    private int checkSecurity(SecurityStatus security, PrintWriter out) {
+        if (json) {
+            out.println(security.json().toPrettyString());
+        } else {
+            security.print(out);
+        }
+        out.flush();
+        return security.blockers().isEmpty() ? 0 : NOT_SAFE_EXIT_CODE;
     }
 
     private static int checkStop(StopSafety safety, String name, PrintWriter out) throws IOException {

@@ -24,7 +24,7 @@ import javax.net.ssl.SSLException;
  * A node's validated certificates and TLS contexts. Immutable; {@link FileReloader} loads a new instance when the files
  * change.
  *
- * @param certificate this node's certificate
+ * @param chain this node's certificate, followed by any intermediates
  * @param serverContext the context for the cluster and Redis ports; a client certificate must be valid if presented
  * @param httpContext the context for the HTTP port, which never requires a certificate, because health probes have none
  * @param clientContext the context for outbound connections to other nodes
@@ -33,7 +33,7 @@ import javax.net.ssl.SSLException;
  * @param outbound the CAs of nodes, and this node's certificate
  */
 record Certificates(
-        X509Certificate certificate,
+        List<X509Certificate> chain,
         SslContext serverContext,
         SslContext httpContext,
         SslContext clientContext,
@@ -89,7 +89,7 @@ record Certificates(
             SslContextBuilder server = Tls.serverContextBuilder(identity).trustManager(accepted);
             SslContext optional = server.clientAuth(ClientAuth.OPTIONAL).build();
             return new Certificates(
-                    certificate,
+                    chain,
                     files.requiresClientCertificate()
                             ? server.clientAuth(ClientAuth.REQUIRE).build()
                             : optional,
@@ -100,6 +100,27 @@ record Certificates(
                     Trust.of(peerAuthorities, identity));
         } catch (SSLException e) {
             throw new IOException("TLS cannot be set up with " + files.certificate() + ": " + e.getMessage(), e);
+        }
+    }
+
+    X509Certificate certificate() {
+        return chain.getFirst();
+    }
+
+    /** Returns the CAs of nodes that have issued a certificate of this node's chain, or are part of it. */
+    List<X509Certificate> issuers() {
+        return inboundPeers.authorities().stream()
+                .filter(authority ->
+                        chain.stream().anyMatch(link -> link.equals(authority) || hasSigned(authority, link)))
+                .toList();
+    }
+
+    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
         }
     }
 

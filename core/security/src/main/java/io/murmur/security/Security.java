@@ -168,6 +168,16 @@ public final class Security implements AutoCloseable {
         return security != null && !security.isOptional();
     }
 
+    /**
+     * Returns whether a name is that of Redis' user {@code default} without a password, which stands for anonymous
+     * clients. {@code security} is null if security is off.
+     */
+    public static boolean isAnonymousUser(@Nullable Security security, String name) {
+        return name.equals("default")
+                && (security == null
+                        || (security.isOptional() && security.users().named(name) == null));
+    }
+
     /** Returns the record of the connections that are accepted only because security is optional. */
     public InsecureClients insecureClients() {
         return insecureClients;
@@ -176,6 +186,11 @@ public final class Security implements AutoCloseable {
     /** Returns this node's current certificate. */
     public X509Certificate certificate() {
         return certificates.current().certificate();
+    }
+
+    /** Returns the CAs in {@code tls.peer-trust} that have issued this node's certificate; normally one. */
+    public List<X509Certificate> issuers() {
+        return certificates.current().issuers();
     }
 
     /** Returns the CAs in {@code tls.trust} and {@code tls.peer-trust}. */

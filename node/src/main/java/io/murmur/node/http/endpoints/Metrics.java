@@ -30,6 +30,7 @@ import io.murmur.node.http.Routes;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.server.RespServer;
+import io.murmur.security.Security;
 import io.murmur.storage.runtime.DurationHistogram;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
@@ -133,6 +134,15 @@ final class Metrics implements HttpEndpointGroup {
                 "murmur_connections",
                 "Open incoming connections from clients and nodes.",
                 node.server().connections());
+        Security security = node.security();
+        scrape.gauge(
+                "murmur_security_optional",
+                "1 if security is optional, which leaves the node unprotected.",
+                security != null && security.isOptional() ? 1 : 0);
+        scrape.counter(
+                "murmur_insecure_connections_total",
+                "Connections and HTTP requests without TLS or login while security is optional.",
+                security == null ? 0 : security.insecureClients().total());
         scrape.counter(
                 "murmur_malformed_frames_total",
                 "Malformed frames, each of which closed its connection.",

@@ -17,6 +17,7 @@ import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
 import io.murmur.redis.server.RespServer;
+import io.murmur.security.Security;
 import io.murmur.storage.ReplicaStore;
 import io.netty.channel.EventLoop;
 import java.util.List;
@@ -71,6 +72,10 @@ public interface NodeView {
 
     /** Creates a load meter. Each caller needs its own, because a measurement starts the next interval. */
     LoadMeter loadMeter();
+
+    /** Returns the certificates and users, or null if security is off. */
+    @Nullable
+    Security security();
 
     /** Returns the server for Java clients and other nodes. */
     Server server();

@@ -458,7 +458,7 @@ public final class RespServer implements Clients {
 
     @Override
     public boolean isUser(String name) {
-        return (name.equals("default") && !Security.requiresLogin(security))
+        return Security.isAnonymousUser(security, name)
                 || (security != null && security.users().named(name) != null);
     }
 

@@ -21,13 +21,15 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements ACL. Users are defined in a file that operators edit, so subcommands that modify users are rejected. */
 public final class AclCommands implements CommandGroup {
 
-    /** The only user when security is off. */
+    /** The user of anonymous clients, and the only one when security is off. */
     private static final String DEFAULT_USER = "default";
 
     private static final int MAX_BITS = 4096;
@@ -158,23 +160,20 @@ public final class AclCommands implements CommandGroup {
     // ---- inspecting users and permissions
 
     private void names(CommandCall call) {
-        call.reply(Reply.arrayOf(
-                security == null
-                        ? List.of(DEFAULT_USER)
-                        : security.users().all().stream().map(User::name).toList(),
-                Reply::bulk));
+        call.reply(describeUsers(DEFAULT_USER, User::name));
     }
 
     private void list(CommandCall call) {
-        if (security == null) {
-            call.reply(Reply.array(Reply.bulk("user " + DEFAULT_USER + " on nopass " + AclRules.EVERYTHING.text())));
-            return;
-        }
-        List<User> users = security.users().all();
-        call.compute(
-                users.size() * COST_PER_USER,
-                () -> Reply.arrayOf(users.stream().map(this::line).toList(), Reply::bulk),
-                call::reply);
+        String anonymous = "user " + DEFAULT_USER + " on nopass " + AclRules.EVERYTHING.text();
+        int count = security == null ? 0 : security.users().count();
+        call.compute(count * COST_PER_USER, () -> describeUsers(anonymous, this::line), call::reply);
+    }
+
+    /** Returns one text for each user, starting with {@code anonymous} if clients need no login. */
+    private Reply describeUsers(String anonymous, Function<User, String> describe) {
+        Stream<String> first = Security.isAnonymousUser(security, DEFAULT_USER) ? Stream.of(anonymous) : Stream.empty();
+        List<User> users = security == null ? List.of() : security.users().all();
+        return Reply.arrayOf(Stream.concat(first, users.stream().map(describe)).toList(), Reply::bulk);
     }
 
     private String line(User user) {
@@ -204,14 +203,11 @@ public final class AclCommands implements CommandGroup {
 
     private void user(CommandCall call) {
         String name = call.request().text(2);
-        if (security == null) {
-            call.reply(
-                    name.equals(DEFAULT_USER)
-                            ? user(List.of("on", "nopass"), AclRules.EVERYTHING, List.of())
-                            : Reply.NIL);
+        if (Security.isAnonymousUser(security, name)) {
+            call.reply(user(List.of("on", "nopass"), AclRules.EVERYTHING, List.of()));
             return;
         }
-        User user = security.users().named(name);
+        User user = security == null ? null : security.users().named(name);
         if (user == null) {
             call.reply(Reply.NIL);
             return;
@@ -244,7 +240,7 @@ public final class AclCommands implements CommandGroup {
     private void dryRun(CommandCall call) {
         String name = call.request().text(2);
         User user = security == null ? null : security.users().named(name);
-        if (user == null && !(security == null && name.equals(DEFAULT_USER))) {
+        if (user == null && !Security.isAnonymousUser(security, name)) {
             throw new CommandException("ERR User '" + call.request().truncated(2) + "' not found");
         }
         CommandRequest inner = LevelOptions.unwrap(call.request().from(3));

@@ -200,15 +200,7 @@ public final class ConnectionCommands implements CommandGroup {
         }
     }
 
-    /** Returns whether a login leaves the client anonymous, whatever its password, as for Redis' default user. */
-    private boolean isAnonymous(String user) {
-        return security == null
-                || (security.isOptional()
-                        && user.equals("default")
-                        && security.users().named(user) == null);
-    }
-
-    /** Authenticates the user and applies the login options. */
+    /** Authenticates the user and applies the login options. Accepts any credentials if security is off. */
     private void logIn(CommandCall call, String userWithOptions, String password, Runnable callback) {
         Consumer<@Nullable User> onAuthenticated = user -> {
             ClientSession session = call.session();
@@ -220,7 +212,7 @@ public final class ConnectionCommands implements CommandGroup {
             }
             callback.run();
         };
-        if (isAnonymous(UsernameOptions.user(userWithOptions))) {
+        if (security == null || Security.isAnonymousUser(security, UsernameOptions.user(userWithOptions))) {
             onAuthenticated.accept(null);
         } else {
             authenticate(
