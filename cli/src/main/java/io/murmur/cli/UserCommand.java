@@ -10,7 +10,12 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +32,9 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  ./murmur user alice                          # and copy what it prints",
             "  ./murmur user alice <password >>users.yaml",
-            "  ./murmur user robot --token >>users.yaml     # the token itself goes to standard error"
+            "  ./murmur user robot --token >>users.yaml     # the token itself goes to standard error",
+            "  ./murmur user prometheus --token --right '*=monitor'",
+            "  ./murmur user shop --right 'default=~shop:*' --channel '&shop.*'"
         })
 final class UserCommand extends Subcommand {
 
@@ -36,6 +43,20 @@ final class UserCommand extends Subcommand {
 
     @Option(names = "--token", description = "generate a token instead of reading a password")
     private boolean token;
+
+    @Option(
+            names = "--right",
+            paramLabel = "CACHE=RIGHT",
+            description = "grant read, write, monitor, admin or a key rule (~PATTERN, %%R~PATTERN, %%W~PATTERN) on a"
+                    + " cache, or on * for all caches; repeatable (default: *=read)")
+    private List<String> rights = new ArrayList<>();
+
+    @Option(
+            names = "--channel",
+            paramLabel = "&PATTERN",
+            description = "allow the channels that match; repeatable (default: none with a key rule or with only"
+                    + " monitor, otherwise all)")
+    private List<String> channels = new ArrayList<>();
 
     @Override
     public Integer call() throws IOException {
@@ -64,6 +85,9 @@ final class UserCommand extends Subcommand {
     }
 
     private String entry(String user, PrintWriter err) throws IOException {
+        Map<String, List<String>> byCache = rightsByCache();
+        // Rejects an invalid rule before a password is read or a token is shown.
+        Users.user(user, SecretHash.OfToken.of(""), byCache, channels);
         String secret;
         if (token) {
             String newToken = SecretHash.OfToken.newToken();
@@ -79,7 +103,36 @@ final class UserCommand extends Subcommand {
             }
             secret = "password: " + SecretHash.OfPassword.create(password).text();
         }
-        return String.format("- name: '%s'%n  %s%n  rights: { \"*\": [read] }%n", user.replace("'", "''"), secret);
+        String allRights = byCache.entrySet().stream()
+                .map(each -> '"' + each.getKey() + "\": " + list(each.getValue()))
+                .collect(Collectors.joining(", "));
+        return String.format("- name: %s%n  %s%n  rights: { %s }%n", quoted(user), secret, allRights)
+                + (channels.isEmpty() ? "" : String.format("  channels: %s%n", list(channels)));
+    }
+
+    private Map<String, List<String>> rightsByCache() {
+        Map<String, List<String>> byCache = new LinkedHashMap<>();
+        for (String right : rights.isEmpty() ? List.of("*=read") : rights) {
+            int equals = right.indexOf('=');
+            if (equals < 0) {
+                throw new IllegalArgumentException(
+                        "--right needs a cache and a right, such as orders=read, but was '" + right + "'");
+            }
+            byCache.computeIfAbsent(right.substring(0, equals), cache -> new ArrayList<>())
+                    .add(right.substring(equals + 1));
+        }
+        return byCache;
+    }
+
+    /** Formats permissions and rules as a YAML list. */
+    private static String list(List<String> texts) {
+        return texts.stream()
+                .map(text -> text.matches("[a-z]+") ? text : quoted(text))
+                .collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    private static String quoted(String text) {
+        return "'" + text.replace("'", "''") + "'";
     }
 
     private static String promptPassword(Console console) {

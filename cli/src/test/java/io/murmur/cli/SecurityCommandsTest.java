@@ -7,6 +7,8 @@ import io.murmur.node.SecurityFiles;
 import io.murmur.node.TestCertificateAuthority;
 import io.murmur.node.TestCluster;
 import io.murmur.node.net.FreePorts;
+import io.murmur.security.Permission;
+import io.murmur.security.User;
 import io.murmur.security.Users;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -16,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -157,6 +160,31 @@ class SecurityCommandsTest {
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.out()).isEmpty();
+    }
+
+    @Test
+    void userCommandGeneratesRightsAndRules() throws Exception {
+        CommandResult shop = murmur(
+                "user",
+                "shop",
+                "--token",
+                "--right",
+                "orders=%R~it's=#,]*",
+                "--right",
+                "*=monitor",
+                "--channel",
+                "&a.*");
+        User user = Objects.requireNonNull(Users.read(Files.writeString(folder.resolve("users.yaml"), shop.out()))
+                .named("shop"));
+
+        assertThat(user.keyPatterns(Permission.READ, "orders")).containsExactly("it's=#,]*");
+        assertThat(user.hasPermission(Permission.MONITOR, User.ANY_CACHE)).isTrue();
+        assertThat(user.hasPermission(Permission.READ, "orders")).isFalse();
+        assertThat(user.channels().text()).isEqualTo("&a.*");
+        assertThat(murmur("user", "shop", "--token", "--right", "read").err()).contains("such as orders=read");
+        assertThat(murmur("user", "shop", "--token", "--channel", "a.*").err())
+                .contains("not a channel rule")
+                .doesNotContain("token");
     }
 
     @Test

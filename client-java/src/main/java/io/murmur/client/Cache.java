@@ -664,7 +664,8 @@ public interface Cache<K, V> {
      * Returns a change feed that joins a consumer group, whose members divide the keys among themselves. A new group
      * starts with a snapshot of all entries. An existing group resumes from its last committed position.
      *
-     * @param group the group's name: 1 to 64 characters from {@code a-z A-Z 0-9 . _ -}
+     * @param group the group's name: 1 to 64 characters from {@code a-z A-Z 0-9 . _ - :}. A user who is limited to some
+     *     keys must be allowed to write a key with this name, and receives only the changes of readable keys
      * @throws IllegalArgumentException if the name is invalid
      */
     ChangeFeed<K, V> changes(String group);

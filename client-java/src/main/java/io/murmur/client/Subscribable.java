@@ -17,6 +17,8 @@ public interface Subscribable<M> {
      * published afterwards through any node, or is {@linkplain TopicListener#onMessagesMissed notified of a loss}. If a
      * node fails, the subscription moves to another one. It lasts until it or the client is closed.
      *
+     * @throws UnauthorizedException if the user may not use the channel. A pattern must be equal to that of one of the
+     *     user's channel rules
      * @throws MurmurException if no node has confirmed the subscription within the client's request timeout
      */
     Subscription subscribe(TopicListener<? super M> listener);

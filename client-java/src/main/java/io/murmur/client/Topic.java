@@ -24,6 +24,7 @@ public interface Topic<M> extends Subscribable<M> {
      * for listeners.
      *
      * @throws InvalidRequestException if the message cannot be encoded, or exceeds 8 MiB
+     * @throws UnauthorizedException if the user may not use the channel
      * @throws MurmurException if the request fails. If its {@linkplain MurmurException#effect effect} is unknown,
      *     subscribers may receive the message, so publishing it again can produce a duplicate
      */

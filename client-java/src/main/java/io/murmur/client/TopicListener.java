@@ -35,7 +35,8 @@ public interface TopicListener<M> {
 
     /**
      * Called when a message cannot be decoded, when another method of this listener throws, and once per outage when no
-     * node accepts the subscription. The subscription continues in all cases. The default logs a warning.
+     * node accepts the subscription. The subscription continues in these cases. It ends with an
+     * {@link UnauthorizedException} if the user loses the permission for it. The default logs a warning.
      *
      * @param name the channel of the message, or else the subscribed name or pattern
      * @param error an {@link InvalidRequestException} for an undecodable message, and another {@link MurmurException}

@@ -3,7 +3,7 @@ package io.murmur.client;
 import io.murmur.client.MurmurException.Effect;
 import org.jspecify.annotations.Nullable;
 
-/** The user lacks the permission for this operation on this cache. */
+/** The user lacks the permission for this operation on this cache, key or channel. */
 public final class UnauthorizedException extends MurmurException {
     private static final long serialVersionUID = 1L;
 

@@ -249,11 +249,22 @@ public sealed interface ClientReply extends Message.Reply {
      *
      * @param session the id that the node has chosen, or {@link #NO_SESSION} if it does not have the requested session
      * @param position the position for the next {@link ClientRequest.GetMessages}; 0 in reply to other requests
+     * @param deliveries in reply to {@link ClientRequest.Subscribe}, empty or one gap for the {@link #denied} ones
      */
     record Deliveries(long session, long position, List<Delivery> deliveries, boolean isCutOff)
             implements PubSubResult {
 
         public static final long NO_SESSION = 0;
+
+        /** Returns this result of a {@link ClientRequest.Subscribe}, with the subscriptions that were not permitted. */
+        public Deliveries withDenied(List<Long> subscriptions) {
+            return new Deliveries(session, position, List.of(Delivery.gap(subscriptions)), isCutOff);
+        }
+
+        /** Returns the subscriptions that a {@link ClientRequest.Subscribe} has not added for lack of permission. */
+        public List<Long> denied() {
+            return deliveries.isEmpty() ? List.of() : deliveries.get(0).subscriptions();
+        }
     }
 
     /** The result of a failed request. */

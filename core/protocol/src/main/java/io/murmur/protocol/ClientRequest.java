@@ -617,8 +617,8 @@ public sealed interface ClientRequest extends Message.Request {
 
     /**
      * Removes and then adds up to {@link #MAX_BATCH} subscriptions each. A client's subscriptions form a session, which
-     * ends with its connection or its last subscription. The result is an empty {@link ClientReply.Deliveries} or a
-     * failure.
+     * ends with its connection or its last subscription. The result is a {@link ClientReply.Deliveries} without
+     * messages, or a failure.
      *
      * @param session the session to change, or {@link ClientReply.Deliveries#NO_SESSION} to start a new one
      */

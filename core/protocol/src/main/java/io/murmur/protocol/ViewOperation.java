@@ -283,6 +283,14 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
                 type, elements, Arrays.stream(parameters).boxed().toList());
     }
 
+    /** Returns the elements whose names are further keys of the cache. */
+    public List<ViewElement> otherKeys() {
+        if (type == Opcode.QUEUE_DEAD_LETTER && !elements.isEmpty()) {
+            return elements.subList(0, 1);
+        }
+        return type.isCombination() ? elements : List.of();
+    }
+
     /** Returns the parameter that stands for a constant, which is its position. */
     public static <E extends Enum<E>> int codeOf(E constant) {
         return Arrays.asList(constant.getDeclaringClass().getEnumConstants()).indexOf(constant);

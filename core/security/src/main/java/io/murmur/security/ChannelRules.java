@@ -2,6 +2,7 @@ package io.murmur.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.murmur.protocol.pubsub.ChannelFilter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,6 +48,13 @@ public record ChannelRules(List<String> patterns) {
     /** Returns whether the user may subscribe to a pattern. As in Redis, it must be equal to that of a rule. */
     public boolean allowsPattern(byte[] wanted) {
         return allowsAll() || patterns.stream().anyMatch(pattern -> Arrays.equals(pattern.getBytes(UTF_8), wanted));
+    }
+
+    /** Returns whether the user may have a subscription of a Java client. */
+    public boolean allows(ChannelFilter filter) {
+        return filter.kind() == ChannelFilter.Kind.PATTERN
+                ? allowsPattern(filter.name())
+                : allowsChannel(filter.name());
     }
 
     /** Formats the rules in Redis' syntax. */

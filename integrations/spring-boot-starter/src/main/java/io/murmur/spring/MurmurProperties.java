@@ -398,6 +398,9 @@ public class MurmurProperties {
         /** Cache for the sessions and their index by user. Applications that use the same cache share their logins. */
         private String cache = "spring-sessions";
 
+        /** Prefix of the keys of the sessions and their index. A colon is appended. Changing it logs all users out. */
+        private String keyPrefix = "";
+
         /** Format of session attributes: java, json or the name of a Codec bean. */
         private String serializer = "java";
 
@@ -415,6 +418,14 @@ public class MurmurProperties {
 
         public void setCache(String cache) {
             this.cache = cache;
+        }
+
+        public String getKeyPrefix() {
+            return keyPrefix;
+        }
+
+        public void setKeyPrefix(String keyPrefix) {
+            this.keyPrefix = keyPrefix;
         }
 
         public String getSerializer() {

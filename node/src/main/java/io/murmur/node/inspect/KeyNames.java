@@ -3,6 +3,8 @@ package io.murmur.node.inspect;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
+import io.murmur.model.ring.Caches;
+import io.murmur.protocol.lock.Permits;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.nio.ByteBuffer;
@@ -46,8 +48,9 @@ public final class KeyNames {
 
     /** Returns whether the client may read an entry, and thus see its name and other text that belongs to it. */
     public boolean mayRead(String cache, byte[] key) {
+        byte[] name = cache.equals(Caches.LOCKS) ? Permits.nameOf(key) : key;
         return mayRead(cache)
-                || (user != null && !SystemCache.is(cache) && user.hasPermission(Permission.READ, cache, key));
+                || (user != null && !SystemCache.is(cache) && user.hasPermission(Permission.READ, cache, name));
     }
 
     /**

@@ -1,8 +1,12 @@
 package io.murmur.node.net;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.NameFormat;
 import io.murmur.model.SystemCache;
+import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
@@ -10,7 +14,11 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
+import io.murmur.protocol.lock.Permits;
+import io.murmur.protocol.pubsub.ChannelFilter;
+import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
@@ -19,11 +27,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of checking a client request against its user's permissions. Each key of a batch is allowed or denied
- * individually.
+ * individually, and so is each subscription. Listings and feeds omit the keys that the user may not read.
+ *
+ * <p>Key rules also apply to the names of tags, locks and {@linkplain ConsumerGroupAccess consumer groups}.
  *
  * <p>This check also keeps clients away from the nodes' own data, with or without security. Reads and writes reach only
  * {@linkplain KeyKind#isClientData client data} outside the internal caches. There are three exceptions: a permit
@@ -59,6 +71,31 @@ sealed interface Authorization {
         }
     }
 
+    /**
+     * The given request replaces the client's, and its result is changed by a function.
+     *
+     * @param denials the parts of the client's request that are omitted, for the audit log
+     */
+    record Filtered(ClientRequest request, UnaryOperator<ClientReply.Result> filter, List<@Nullable Failure> denials)
+            implements Authorization {
+
+        ClientReply filterReply(ClientReply reply) {
+            return reply instanceof ClientReply.One one
+                    ? new ClientReply.One(one.id(), one.epoch(), filter.apply(one.result()), one.trace())
+                    : reply;
+        }
+    }
+
+    /** The given request replaces the client's, and may need {@linkplain ReadableKeys#continuation further ones}. */
+    record FilteredListing(ClientRequest.GetKeys request, ReadableKeys readable) implements Authorization {
+
+        ClientReply filterReply(ClientReply reply) {
+            return reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Keys page
+                    ? new ClientReply.One(one.id(), one.epoch(), readable.filter(page))
+                    : reply;
+        }
+    }
+
     Allowed ALLOWED = new Allowed();
 
     List<Permission> READ = List.of(Permission.READ);
@@ -73,43 +110,145 @@ sealed interface Authorization {
      */
     static Authorization of(ClientRequest request, @Nullable User user) {
         return switch (request) {
+            case ClientRequest.Get get
+            when user != null && isGroupRecordOfLimitedUser(get.key(), READ, user) ->
+                groupRecord(get, new ConsumerGroupAccess(user, get.key()).mayRead(), user);
             case ClientRequest.Get get -> single(get, denial(get.key(), READ, user));
             case ClientRequest.Put put
             when put.key().kind() == KeyKind.SCRIPT && !SystemCache.is(put.key().cache()) ->
                 single(put, permissionDenial(put.key().cache(), ADMIN, user));
-            case ClientRequest.Put put -> single(put, denial(put.key(), toStore(put.value(), WRITE), user));
+            case ClientRequest.Put put -> single(put, denial(put.key(), toStore(put.value(), WRITE), put.tags(), user));
             case ClientRequest.Delete delete
             when TagRecord.isKey(delete.key()) ->
-                single(delete, denial(delete.key().cache(), WRITE, user));
+                single(delete, tagDenial(delete.key().cache(), delete.key().bytes(), user));
             case ClientRequest.Delete delete -> single(delete, denial(delete.key(), WRITE, user));
             case ClientRequest.AtomicUpdate update
-            when isOnPermits(update) -> single(update, permissionDenial(Caches.LOCKS, WRITE, user));
+            when isOnPermits(update) ->
+                single(
+                        update,
+                        nameDenial(
+                                Caches.LOCKS,
+                                "name",
+                                Permits.nameOf(update.key().bytes()),
+                                WRITE,
+                                user));
+            case ClientRequest.AtomicUpdate update
+            when user != null && isGroupRecordOfLimitedUser(update.key(), READ_AND_WRITE, user) ->
+                groupRecord(update, new ConsumerGroupAccess(user, update.key()).mayApply(update), user);
             case ClientRequest.AtomicUpdate update ->
-                single(update, denial(update.key(), requiredPermissions(update.operation()), user));
-            case ClientRequest.View view ->
-                single(view, collectionDenial(view.key(), requiredPermissions(view.operation()), user));
+                single(update, denial(update.key(), requiredPermissions(update.operation()), update.tags(), user));
+            case ClientRequest.View view -> single(view, viewDenial(view, user));
             case ClientRequest.Commit commit -> all(commit, commit.requests(), user);
             case ClientRequest.Preview preview -> all(preview, preview.requests(), user);
             case ClientRequest.Transfer transfer -> single(transfer, collectionDenial(transfer.key(), ADMIN, user));
-            case ClientRequest.GetAll all -> batch(all, all.keys(), READ, user, all::subset);
-            case ClientRequest.DeleteAll all -> batch(all, all.keys(), WRITE, user, all::subset);
+            case ClientRequest.GetAll all -> batch(all, all.keys(), key -> denial(key, READ, user), all::subset);
+            case ClientRequest.DeleteAll all -> batch(all, all.keys(), key -> denial(key, WRITE, user), all::subset);
             case ClientRequest.PutAll all
             when all.entries().stream().anyMatch(entry -> entry.value().isCollection()) ->
-                batch(all, all.keys(), ADMIN, user, all::subset);
-            case ClientRequest.PutAll all -> batch(all, all.keys(), WRITE, user, all::subset);
-            case ClientRequest.BulkPut all -> batch(all, all.keys(), requiredPermissions(all), user, all::subset);
+                batch(all, all.keys(), key -> denial(key, ADMIN, user), all::subset);
+            case ClientRequest.PutAll all ->
+                batch(all, all.keys(), key -> denial(key, WRITE, all.tags(), user), all::subset);
+            case ClientRequest.BulkPut all -> bulkPut(all, user);
             case ClientRequest.Clear clear -> single(clear, denial(clear.cache(), WRITE, user));
-            case ClientRequest.AcquireTag tag -> single(tag, denial(tag.cache(), WRITE, user));
-            case ClientRequest.GetKeys keys -> single(keys, denial(keys.cache(), READ, user));
-            case ClientRequest.GetChanges changes -> single(changes, denial(changes.cache(), READ, user));
-            case ClientRequest.GetInvalidations poll -> single(poll, denial(poll.cache(), READ, user));
-            // As for Redis clients, channels need no permission. Each keyspace notification is checked on delivery.
-            case ClientRequest.PubSub ignored -> ALLOWED;
+            case ClientRequest.AcquireTag tag ->
+                single(tag, tagDenial(tag.cache(), tag.tag().getBytes(UTF_8), user));
+            case ClientRequest.GetKeys keys ->
+                listing(
+                        keys,
+                        keys.cache(),
+                        user,
+                        readable -> new FilteredListing(readable.fromReadablePosition(keys), readable));
+            case ClientRequest.GetChanges changes ->
+                listing(
+                        changes,
+                        changes.cache(),
+                        user,
+                        readable -> new Filtered(changes, readable::filterFeed, List.of()));
+            case ClientRequest.GetInvalidations poll ->
+                listing(
+                        poll,
+                        poll.cache(),
+                        user,
+                        readable -> new Filtered(readable.toNodeLog(poll), readable::filterFeed, List.of()));
+            case ClientRequest.Publish publish -> user == null ? ALLOWED : publish(publish, user);
+            case ClientRequest.Subscribe subscribe -> user == null ? ALLOWED : subscribe(subscribe, user);
+            // The session checks its subscriptions when the user changes, and the key of each keyspace notification.
+            case ClientRequest.GetMessages ignored -> ALLOWED;
             case ClientRequest.GetRing ignored -> ALLOWED;
             // Cache settings are not secret: every user receives the ring, which contains them.
             case ClientRequest.ManageCache list when list.action() == ClientRequest.ManageCache.Action.LIST -> ALLOWED;
             case ClientRequest.ManageCache manage -> single(manage, permissionDenial(manage.cache(), ADMIN, user));
         };
+    }
+
+    private static boolean isGroupRecordOfLimitedUser(Key key, List<Permission> required, User user) {
+        return key.kind() == KeyKind.CONSUMER_STATE
+                && !Caches.isInternal(key.cache())
+                && !user.keyRules().forCache(key.cache()).isEmpty()
+                && permissionDenial(key.cache(), required, user) != null;
+    }
+
+    private static Authorization groupRecord(ClientRequest.OneKey request, boolean isAllowed, User user) {
+        if (isAllowed) {
+            return ALLOWED;
+        }
+        String record = NameFormat.quote(request.key().bytes());
+        return single(
+                request,
+                forbidden(
+                        user,
+                        "use the record " + record + " of cache '"
+                                + request.key().cache()
+                                + "'; name each consumer group like a key that the user may write, and use at most "
+                                + ConsumerGroupAccess.MAX_GROUPS_PER_USER + " groups"));
+    }
+
+    /** Checks a request whose reply names keys. */
+    private static Authorization listing(
+            ClientRequest request, String cache, @Nullable User user, Function<ReadableKeys, Authorization> filtered) {
+        return user != null
+                        && !user.hasPermission(Permission.READ, cache)
+                        && user.hasPermissionOnSomeKeys(Permission.READ, cache)
+                        && !Caches.isInternal(cache)
+                ? filtered.apply(new ReadableKeys(user, cache))
+                : single(request, denial(cache, READ, user));
+    }
+
+    /** Denies all messages if one is not permitted, because a gap in their numbers would be reported as a loss. */
+    private static Authorization publish(ClientRequest.Publish request, User user) {
+        for (TopicMessage message : request.messages()) {
+            if (!user.mayPublish(message.channel())) {
+                return single(request, forbidden(user, "publish on channel " + NameFormat.quote(message.channel())));
+            }
+        }
+        return ALLOWED;
+    }
+
+    private static Authorization subscribe(ClientRequest.Subscribe request, User user) {
+        List<ChannelFilter> allowed = new ArrayList<>();
+        List<Long> denied = new ArrayList<>();
+        List<@Nullable Failure> denials = new ArrayList<>();
+        for (ChannelFilter filter : request.added()) {
+            if (user.channels().allows(filter)) {
+                allowed.add(filter);
+            } else {
+                denied.add(filter.id());
+                denials.add(forbidden(user, "subscribe to " + NameFormat.quote(filter.name())));
+            }
+        }
+        if (denied.isEmpty()) {
+            return ALLOWED;
+        }
+        return new Filtered(
+                new ClientRequest.Subscribe(
+                        request.id(),
+                        request.epoch(),
+                        request.deadlineNanos(),
+                        request.session(),
+                        request.removed(),
+                        allowed),
+                result -> result instanceof ClientReply.Deliveries session ? session.withDenied(denied) : result,
+                denials);
     }
 
     private static boolean isOnPermits(ClientRequest.AtomicUpdate update) {
@@ -142,8 +281,17 @@ sealed interface Authorization {
         return value.isCollection() ? ADMIN : usual;
     }
 
-    private static List<Permission> requiredPermissions(ClientRequest.BulkPut request) {
-        return request.entries().stream().anyMatch(entry -> entry.value().isCollection()) ? ADMIN : WRITE;
+    /** Key rules do not cover the root of a paged string, because the client's request decides the names of its pages. */
+    private static Authorization bulkPut(ClientRequest.BulkPut request, @Nullable User user) {
+        List<Permission> required =
+                request.entries().stream().anyMatch(entry -> entry.value().isCollection()) ? ADMIN : WRITE;
+        boolean hasRoot =
+                request.entries().stream().anyMatch(entry -> entry.value().isPaged());
+        return batch(
+                request,
+                request.keys(),
+                key -> hasRoot && key.isEntry() ? denial(key.cache(), required, user) : denial(key, required, user),
+                request::subset);
     }
 
     private static List<Permission> requiredPermissions(ViewOperation operation) {
@@ -155,11 +303,57 @@ sealed interface Authorization {
     }
 
     private static @Nullable Failure collectionDenial(Key key, List<Permission> required, @Nullable User user) {
-        return key.isEntry() ? denial(key.cache(), required, user) : internal(key);
+        return key.isEntry() ? denial(key, required, user) : internal(key);
+    }
+
+    /** Checks the key of a view, and the other keys that its operation names. */
+    private static @Nullable Failure viewDenial(ClientRequest.View view, @Nullable User user) {
+        ViewOperation operation = view.operation();
+        Failure denial = collectionDenial(view.key(), requiredPermissions(operation), user);
+        List<ViewElement> otherKeys = operation.otherKeys();
+        for (int index = 0; denial == null && index < otherKeys.size(); index++) {
+            List<Permission> required = operation.type().isCombination() ? READ : WRITE;
+            denial = nameDenial(view.key().cache(), "key", otherKeys.get(index).name(), required, user);
+        }
+        return denial;
+    }
+
+    private static @Nullable Failure denial(
+            Key key, List<Permission> required, List<TagGeneration> tags, @Nullable User user) {
+        Failure denial = denial(key, required, user);
+        for (int index = 0; denial == null && user != null && index < tags.size(); index++) {
+            denial = tagDenial(key.cache(), tags.get(index).tag().getBytes(UTF_8), user);
+        }
+        return denial;
+    }
+
+    private static @Nullable Failure tagDenial(String cache, byte[] tag, @Nullable User user) {
+        return Caches.isInternal(cache)
+                ? QuorumFailures.unknownCache(cache)
+                : nameDenial(cache, "tag", tag, WRITE, user);
     }
 
     private static @Nullable Failure denial(Key key, List<Permission> required, @Nullable User user) {
-        return key.kind().isClientData() ? denial(key.cache(), required, user) : internal(key);
+        if (!key.kind().isClientData()) {
+            return internal(key);
+        }
+        // A refresh lease has the bytes of its entry's key.
+        return key.kind() == KeyKind.CONSUMER_STATE || Caches.isInternal(key.cache())
+                ? denial(key.cache(), required, user)
+                : nameDenial(key.cache(), "key", key.bytes(), required, user);
+    }
+
+    /** Checks a name to which key rules apply. */
+    private static @Nullable Failure nameDenial(
+            String cache, String noun, byte[] name, List<Permission> required, @Nullable User user) {
+        if (user == null || user.hasPermissions(required, cache, name)) {
+            return null;
+        }
+        if (required.equals(ADMIN) || user.keyRules().forCache(cache).isEmpty()) {
+            return permissionDenial(cache, required, user);
+        }
+        String action = required.stream().map(Authorization::verb).collect(Collectors.joining(" and "));
+        return forbidden(user, action + " " + noun + " " + NameFormat.quote(name) + " of cache '" + cache + "'");
     }
 
     private static Failure internal(Key key) {
@@ -176,11 +370,18 @@ sealed interface Authorization {
         }
         for (Permission permission : required) {
             if (!user.hasPermission(permission, cache)) {
-                return new Failure.Forbidden("user '" + user.name() + "' may not "
-                        + permission.name().toLowerCase(Locale.ROOT) + " cache '" + cache + "'");
+                return forbidden(user, verb(permission) + " cache '" + cache + "'");
             }
         }
         return null;
+    }
+
+    private static String verb(Permission permission) {
+        return permission.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static Failure forbidden(User user, String action) {
+        return new Failure.Forbidden("user '" + user.name() + "' may not " + action);
     }
 
     private static Authorization single(ClientRequest request, @Nullable Failure denial) {
@@ -207,16 +408,15 @@ sealed interface Authorization {
     private static Authorization batch(
             ClientRequest request,
             List<Key> keys,
-            List<Permission> required,
-            @Nullable User user,
+            Function<Key, @Nullable Failure> check,
             Function<List<Integer>, ClientRequest> part) {
-        if (keys.stream().allMatch(key -> denial(key, required, user) == null)) {
+        if (keys.stream().allMatch(key -> check.apply(key) == null)) {
             return ALLOWED;
         }
         @Nullable Failure[] denials = new @Nullable Failure[keys.size()];
         List<Integer> permitted = new ArrayList<>();
         for (int index = 0; index < denials.length; index++) {
-            denials[index] = denial(keys.get(index), required, user);
+            denials[index] = check.apply(keys.get(index));
             if (denials[index] == null) {
                 permitted.add(index);
             }

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,6 +177,11 @@ final class ClientCalls {
                 audit.recordDenial(request, user, partial.denials());
                 dispatch(partial.request(), arrivalNanos, bytes, partial::mergeReply);
             }
+            case Authorization.Filtered filtered -> {
+                audit.recordDenial(request, user, filtered.denials());
+                dispatch(filtered.request(), arrivalNanos, bytes, filtered::filterReply);
+            }
+            case Authorization.FilteredListing listing -> list(listing, listing.request(), arrivalNanos, bytes);
             case Authorization.Denied denied -> {
                 memory.release(bytes);
                 audit.recordDenial(request, user, denied.reply());
@@ -186,12 +190,30 @@ final class ClientCalls {
         }
     }
 
+    /** Lists pages until one has a position that the user may see. The request's deadline limits their number. */
+    private void list(
+            Authorization.FilteredListing listing, ClientRequest.GetKeys page, long arrivalNanos, long bytes) {
+        dispatch(page, arrivalNanos, bytes, response -> {
+            ClientRequest.GetKeys next = listing.readable().continuation(page, response);
+            if (next == null || !channel.isActive()) {
+                return listing.filterReply(response);
+            }
+            list(listing, next, System.nanoTime(), 0);
+            return null;
+        });
+    }
+
     /**
      * Dispatches an admitted request.
      *
      * @param bytes the memory reserved for the request, which is released with the reply
+     * @param toFinalReply returns the reply for the client, or null if it has dispatched another request instead
      */
-    private void dispatch(ClientRequest request, long arrivalNanos, long bytes, UnaryOperator<ClientReply> mergeReply) {
+    private void dispatch(
+            ClientRequest request,
+            long arrivalNanos,
+            long bytes,
+            Function<ClientReply, @Nullable ClientReply> toFinalReply) {
         inFlight++;
         inFlightBytes += bytes;
         Consumer<ClientReply> onReply = response -> {
@@ -199,7 +221,10 @@ final class ClientCalls {
             inFlightBytes -= bytes;
             memory.releaseCompleted(bytes, System.nanoTime() - arrivalNanos);
             leases.onReply(request, response, description);
-            reply(mergeReply.apply(response));
+            ClientReply finalReply = toFinalReply.apply(response);
+            if (finalReply != null) {
+                reply(finalReply);
+            }
         };
         if (request instanceof ClientRequest.PubSub pubSub) {
             topics.call(pubSub, onReply);

@@ -17,7 +17,6 @@ import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.session.Subscriptions.Kind;
-import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -60,6 +59,7 @@ final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Own
     private int idleSeconds;
     private @Nullable WaitingPoll waiting;
     private boolean isReplyScheduled;
+    private @Nullable User checkedUser;
 
     SubscriberSession(Channels channels, TopicBackend backend, String defaultCache, TopicConnection.Client client) {
         this.channels = channels;
@@ -73,7 +73,7 @@ final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Own
         return id;
     }
 
-    boolean isOpen() {
+    private boolean isOpen() {
         return !idleTimer.isCancelled();
     }
 
@@ -84,6 +84,7 @@ final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Own
     /** Removes and adds subscriptions. Idempotent. Returns false, and ends the session, if they need too much memory. */
     boolean change(List<Long> removed, List<ChannelFilter> added) {
         removed.forEach(this::remove);
+
         List<Long> resumed = new ArrayList<>();
         for (ChannelFilter filter : added) {
             if (add(filter) && filter.isResumed()) {
@@ -147,6 +148,7 @@ final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Own
     void poll(long position, Consumer<ClientReply.Result> callback) {
         idleSeconds = 0;
         answerWaitingPoll();
+
         List<Delivery> batch = buffer.poll(position);
         if (batch.isEmpty()) {
             Future<?> timeout = client.loop()
@@ -156,6 +158,21 @@ final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Own
             callback.accept(result(batch));
         }
         client.account().update();
+    }
+
+    /**
+     * Ends the session if the user has lost the permission for a subscription, and returns whether it is still open.
+     * The client then subscribes again, and learns which subscriptions are denied.
+     */
+    boolean checkPermissions() {
+        User user = client.user().get();
+        if (user != null && !user.equals(checkedUser)) {
+            checkedUser = user;
+            if (!filters.values().stream().allMatch(user.channels()::allows)) {
+                close();
+            }
+        }
+        return isOpen();
     }
 
     private void answerWaitingPoll() {
@@ -178,6 +195,9 @@ final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Own
 
     @Override
     public void deliver(Publication message) {
+        if (!checkPermissions()) {
+            return;
+        }
         if (message.isTooLong()) {
             onDropped(message);
             return;
@@ -221,11 +241,10 @@ final class SubscriberSession implements Channels.Subscriber, DeliveryBuffer.Own
     }
 
     private boolean mayReceive(ChannelFilter filter, Publication notification) {
-        User user = client.user().get();
         boolean isSelected = filter.cache().isEmpty()
                 ? notification.cache().equals(parent(defaultCache))
                 : parent(notification.source()).equals(parent(filter.cache()));
-        return isSelected && (user == null || user.hasPermission(Permission.READ, notification.source()));
+        return isSelected && Channels.mayReadKey(client.user().get(), notification);
     }
 
     private static String parent(String cache) {

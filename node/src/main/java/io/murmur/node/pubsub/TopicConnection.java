@@ -148,7 +148,7 @@ public final class TopicConnection {
     }
 
     private @Nullable SubscriberSession find(long id) {
-        return session != null && session.isOpen() && session.id() == id ? session : null;
+        return session != null && session.id() == id && session.checkPermissions() ? session : null;
     }
 
     private Result withoutMessages(long sessionId) {

@@ -4,6 +4,7 @@ import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.OverloadedException;
+import io.murmur.client.UnauthorizedException;
 import io.murmur.client.internal.connection.NodeAffinity;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.Router;
@@ -15,6 +16,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +43,9 @@ final class TopicPublisher {
 
     /** Guarded by this object, like {@link #isSending}. */
     private final Queue<Waiting> queue = new ArrayDeque<>();
+
+    /** The parts of a batch that was denied, which are sent before the {@link #queue}. Guarded by this object. */
+    private final Queue<List<Waiting>> parts = new ArrayDeque<>();
 
     private boolean isSending;
 
@@ -90,6 +95,9 @@ final class TopicPublisher {
 
     /** Removes the next batch from the queue. If it is empty, the next message starts sending again. */
     private synchronized List<Waiting> nextBatch() {
+        if (!parts.isEmpty()) {
+            return parts.remove();
+        }
         List<Waiting> batch = new ArrayList<>();
         long bytes = 0;
         while (!queue.isEmpty() && batch.size() < ClientRequest.MAX_BATCH && bytes < BATCH_BYTES) {
@@ -120,6 +128,10 @@ final class TopicPublisher {
             call.markPartlyApplied();
         }
         PubSubCalls.submit(router, call, ClientReply.Published.class, (result, failure) -> {
+            if (failure instanceof UnauthorizedException denial && denial.effect() == Effect.NONE && split(batch)) {
+                sendNext();
+                return;
+            }
             if (result == null) {
                 affinity.leave();
                 finish(batch, failure);
@@ -138,6 +150,23 @@ final class TopicPublisher {
                 finish(batch, new OverloadedException(reason, call.effect()));
             }
         });
+    }
+
+    /**
+     * Splits a denied batch wherever its channel changes, so that only the messages of a forbidden channel fail. Returns
+     * false if it has only one channel.
+     */
+    private synchronized boolean split(List<Waiting> batch) {
+        int start = 0;
+        for (int index = 1; index < batch.size(); index++) {
+            if (!Arrays.equals(
+                    batch.get(start).message().channel(),
+                    batch.get(index).message().channel())) {
+                parts.add(batch.subList(start, index));
+                start = index;
+            }
+        }
+        return start > 0 && parts.add(batch.subList(start, batch.size()));
     }
 
     private void finish(List<Waiting> batch, @Nullable Throwable failure) {

@@ -4,11 +4,13 @@ import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.Subscription;
+import io.murmur.client.UnauthorizedException;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.connection.NodeAffinity;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.model.Clock;
+import io.murmur.model.NameFormat;
 import io.murmur.protocol.ClientReply.Deliveries;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.pubsub.ChannelFilter;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -129,9 +132,31 @@ final class TopicSubscriber {
             } else if (isStart && failure != null) {
                 onOutage(failure);
             }
+            if (result != null) {
+                denyAll(change.added(), Set.copyOf(result.denied()));
+            }
             state.onResult(change, result);
             sendRequests();
         });
+    }
+
+    /** Ends the subscriptions that the user may not have. An active one reports that to its listener. */
+    private void denyAll(List<ChannelFilter> filters, Set<Long> denied) {
+        for (ChannelFilter filter : filters) {
+            DefaultSubscription subscription = denied.contains(filter.id()) ? subscriptions.remove(filter.id()) : null;
+            if (subscription != null) {
+                state.remove(filter.id());
+                String name = NameFormat.quote(filter.name());
+                String message = filter.kind() == ChannelFilter.Kind.PATTERN
+                        ? "the user may not subscribe to pattern " + name
+                                + "; it needs a channel rule with exactly this pattern"
+                        : "the user may not subscribe to channel " + name;
+                MurmurException failure = new UnauthorizedException(message, Effect.NONE, null);
+                if (!subscription.result.completeExceptionally(failure)) {
+                    subscription.backlog.addOutage(failure);
+                }
+            }
+        }
     }
 
     private void send(SubscriberState.Poll poll) {

@@ -15,6 +15,7 @@ import io.murmur.client.internal.feed.FeedRequests;
 import io.murmur.client.internal.options.DefaultWriteBehindOptions;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.protocol.feed.WriteBehindRetry;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class WriteBehindWorker {
 
     private static final Logger LOG = LoggerFactory.getLogger(WriteBehind.class);
-    private static final String GROUP = "write-behind";
+    private static final String GROUP = ConsumerStateEntry.WRITE_BEHIND_GROUP;
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long MAX_PAUSE_MILLIS = 10_000;
     private static final long TICK_MILLIS = 1000;

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConsumerStateEntry<T>(Key key, Function<List<String>, T> fromLines, Function<T, List<String>> toLines) {
 
+    /** The name of the consumer group that write-behind uses. */
+    public static final String WRITE_BEHIND_GROUP = "write-behind";
+
     private static final String GROUP = "follower group";
     private static final String SET_ASIDE = "set aside";
 
@@ -30,12 +33,17 @@ public record ConsumerStateEntry<T>(Key key, Function<List<String>, T> fromLines
      * @throws IllegalArgumentException if the group name is invalid
      */
     public static ConsumerStateEntry<ConsumerGroupState> group(String cache, String name) {
-        if (!CacheSettings.isValidName(name)) {
+        if (!isValidGroupName(name)) {
             throw new IllegalArgumentException(
-                    "group name must be 1 to 64 characters from a-z A-Z 0-9 . _ - but was '" + name + "'");
+                    "group name must be 1 to 64 characters from a-z A-Z 0-9 . _ - : but was '" + name + "'");
         }
         return new ConsumerStateEntry<>(
                 key(cache, GROUP + " " + name), ConsumerGroupState::parse, ConsumerGroupState::lines);
+    }
+
+    /** Returns whether a name is valid. Unlike a cache name, it may contain colons, so that key rules can match it. */
+    public static boolean isValidGroupName(String name) {
+        return CacheSettings.isValidName(name.replace(':', '-'));
     }
 
     /** Returns the name of the consumer group whose state has this key, or null for any other key. */

@@ -73,6 +73,12 @@ public final class Permits {
         return text.startsWith(LOCK_PREFIX) ? "lock" : "semaphore";
     }
 
+    /** Returns the name in a key's bytes, without the prefix of its kind. */
+    public static byte[] nameOf(byte[] bytes) {
+        int start = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(':') + 1;
+        return Arrays.copyOfRange(bytes, start, bytes.length);
+    }
+
     /** Returns whether the key is of the right kind for the operation, and all parameters are in range. */
     public static boolean isValid(Key key, PermitOperation operation) {
         if (!key.cache().equals(Caches.LOCKS) || isLimiter(key) != (operation instanceof LimiterOperation)) {

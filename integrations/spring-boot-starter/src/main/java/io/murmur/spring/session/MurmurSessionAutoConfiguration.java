@@ -94,6 +94,7 @@ public class MurmurSessionAutoConfiguration {
         return new MurmurSessionRepository(
                 client,
                 properties.getSession().getCache(),
+                properties.getSession().getKeyPrefix(),
                 SessionSettings.timeout(binder, "server.servlet.session"),
                 SessionSettings.codec(properties, serializers),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance));

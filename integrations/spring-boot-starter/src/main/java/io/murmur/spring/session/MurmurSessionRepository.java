@@ -34,7 +34,19 @@ public final class MurmurSessionRepository implements FindByIndexNameSessionRepo
      */
     public MurmurSessionRepository(
             MurmurClient client, String cacheName, Duration timeout, Codec<Object> codec, SessionIdGenerator ids) {
-        this(new SessionStore(new SessionCache(client, cacheName, null), timeout, codec, ids, Clock.systemUTC()));
+        this(client, cacheName, "", timeout, codec, ids);
+    }
+
+    /** Creates a repository whose keys start with a prefix and a colon, unless the prefix is empty. */
+    public MurmurSessionRepository(
+            MurmurClient client,
+            String cacheName,
+            String keyPrefix,
+            Duration timeout,
+            Codec<Object> codec,
+            SessionIdGenerator ids) {
+        this(new SessionStore(
+                new SessionCache(client, cacheName, keyPrefix, null), timeout, codec, ids, Clock.systemUTC()));
     }
 
     MurmurSessionRepository(SessionStore store) {

@@ -57,6 +57,7 @@ public class ReactiveMurmurSessionAutoConfiguration {
         return new ReactiveMurmurSessionRepository(
                 client,
                 properties.getSession().getCache(),
+                properties.getSession().getKeyPrefix(),
                 SessionSettings.timeout(Binder.get(environment), "server.reactive.session"),
                 SessionSettings.codec(properties, serializers),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance));

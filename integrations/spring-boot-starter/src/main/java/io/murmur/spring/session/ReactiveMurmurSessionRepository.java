@@ -36,8 +36,19 @@ public final class ReactiveMurmurSessionRepository
     /** Creates a repository. The arguments and errors are those of {@link MurmurSessionRepository}'s constructor. */
     public ReactiveMurmurSessionRepository(
             MurmurClient client, String cacheName, Duration timeout, Codec<Object> codec, SessionIdGenerator ids) {
+        this(client, cacheName, "", timeout, codec, ids);
+    }
+
+    /** Creates a repository whose keys start with a prefix and a colon, unless the prefix is empty. */
+    public ReactiveMurmurSessionRepository(
+            MurmurClient client,
+            String cacheName,
+            String keyPrefix,
+            Duration timeout,
+            Codec<Object> codec,
+            SessionIdGenerator ids) {
         this.store = new SessionStore(
-                new SessionCache(client, cacheName, EXECUTORS), timeout, codec, ids, Clock.systemUTC());
+                new SessionCache(client, cacheName, keyPrefix, EXECUTORS), timeout, codec, ids, Clock.systemUTC());
     }
 
     /** Emits a new session, which is not stored until it is saved. */

@@ -41,9 +41,9 @@ final class SessionCache {
     private final Cache<String, byte[]> cache;
     private final @Nullable AsyncExecutors executors;
 
-    SessionCache(MurmurClient client, String name, @Nullable AsyncExecutors executors) {
+    SessionCache(MurmurClient client, String name, String keyPrefix, @Nullable AsyncExecutors executors) {
         this.client = client;
-        this.cache = client.cache(name, Codec.string(), Codec.bytes());
+        this.cache = client.cache(name, keys(keyPrefix), Codec.bytes());
         this.executors = executors;
         try {
             // While the cluster is down, this fails after the request timeout, whereas creation would take 30 s.
@@ -59,6 +59,16 @@ final class SessionCache {
             }
             LOG.warn("cannot create the session cache '{}' yet; will retry on first use: {}", name, e.getMessage());
         }
+    }
+
+    private static Codec<String> keys(String prefix) {
+        String head = prefix.isEmpty() || prefix.endsWith(":") ? prefix : prefix + ":";
+        Codec<String> text = Codec.string();
+        return head.isEmpty()
+                ? text
+                : Codec.of(
+                        key -> text.encode(head + key),
+                        bytes -> text.decode(bytes).substring(head.length()));
     }
 
     /** Waits for a future, and throws its failure without a wrapper. */

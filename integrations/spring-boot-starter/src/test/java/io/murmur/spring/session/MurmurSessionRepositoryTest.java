@@ -319,6 +319,26 @@ class MurmurSessionRepositoryTest {
     }
 
     @Test
+    void keyPrefixSeparatesApplications() {
+        application
+                .withPropertyValues("spring.murmur.session.cache=prefixed", "spring.murmur.session.key-prefix=shop")
+                .run(context -> {
+                    MurmurSessionRepository shop = context.getBean(MurmurSessionRepository.class);
+                    Session session = shop.createSession();
+                    session.setAttribute(MurmurSessionRepository.PRINCIPAL_NAME_INDEX_NAME, "ada");
+                    shop.save(session);
+
+                    assertThat(shop.findByPrincipalName("ada")).containsOnlyKeys(session.getId());
+                    assertThat(repository("prefixed", JAVA).findById(session.getId()))
+                            .isNull();
+                    assertThat(client.cache("prefixed", Codec.string(), Codec.bytes())
+                                    .keys())
+                            .hasSize(2)
+                            .allMatch(key -> key.startsWith("shop:"));
+                });
+    }
+
+    @Test
     void startsWithoutClusterAndReportsFailuresInsteadOfLoggingUsersOut() {
         application
                 .withPropertyValues("spring.murmur.seeds=127.0.0.1:1", "spring.murmur.timeout=50ms")

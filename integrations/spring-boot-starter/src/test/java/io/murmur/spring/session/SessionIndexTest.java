@@ -84,7 +84,7 @@ class SessionIndexTest {
     private MurmurSessionRepository repository(Codec<Object> codec, Consumer<String> beforeRequest) {
         InstantSource clock = () -> now;
         return new MurmurSessionRepository(new SessionStore(
-                new SessionCache(InterceptedClient.of(client, beforeRequest), "sessions", null),
+                new SessionCache(InterceptedClient.of(client, beforeRequest), "sessions", "", null),
                 TIMEOUT,
                 codec,
                 UuidSessionIdGenerator.getInstance(),

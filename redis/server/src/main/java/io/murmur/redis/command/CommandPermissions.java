@@ -4,15 +4,20 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.AccessDenial;
+import io.murmur.redis.session.AccessDenial.Reason;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Determines which cache a command accesses, and checks the user's permissions on that cache. */
+/** Determines which cache, keys and channels a command accesses, and checks the user's permissions on them. */
 public final class CommandPermissions {
 
     /** Finds the cache that a key belongs to. */
@@ -22,15 +27,72 @@ public final class CommandPermissions {
         CacheSettings cacheOf(ClientSession session, byte[] key);
     }
 
+    /**
+     * The commands without keys that a user with key rules may run. They show only the keys that the user may read, or
+     * touch no keys. All others, such as FLUSHDB, need permissions on the whole cache.
+     */
+    private static final Pattern ALLOWED_BY_KEY_RULES =
+            Pattern.compile("scan|clusterscan|keys|dbsize|randomkey|cluster\\|(count|get)keysinslot|client\\|tracking"
+                    + "|script\\|(load|exists|show)|function\\|.*");
+
     private CommandPermissions() {}
 
-    /** Returns the error message if the user may not run the command on the cache, or null if it is permitted. */
+    /** Returns why the user may not run a request whose arity has been checked, or null if it is permitted. */
+    public static @Nullable AccessDenial denial(Command command, CommandRequest request, User user, String cache) {
+        String message = denialMessage(command, user, cache);
+        if (message != null) {
+            return AccessDenial.ofCommand(command.name(), cache, message);
+        }
+        return command.keys().hasKeys()
+                ? keyDenial(command, request, user, cache)
+                : channelDenial(command, request, user);
+    }
+
+    private static @Nullable AccessDenial keyDenial(Command command, CommandRequest request, User user, String cache) {
+        if (user.keyRules().forCache(cache).isEmpty() && !KeyPermissions.isSetWithGet(command, request)) {
+            return null;
+        }
+        List<byte[]> keys = command.keys().of(request);
+        for (int index = 0; index < keys.size(); index++) {
+            byte[] key = keys.get(index);
+            Set<Permission> required = KeyPermissions.required(command, request, index);
+            boolean isPermitted = required.isEmpty()
+                    ? user.hasPermission(Permission.READ, cache, key)
+                            || user.hasPermission(Permission.WRITE, cache, key)
+                    : user.hasPermissions(required, cache, key);
+            if (!isPermitted) {
+                return AccessDenial.of(Reason.KEY, command.name(), cache, user, key);
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable AccessDenial channelDenial(Command command, CommandRequest request, User user) {
+        byte[] denied = switch (command.name()) {
+            case "publish", "spublish" -> firstDenied(List.of(request.argument(1)), user::mayPublish);
+            case "subscribe", "ssubscribe" -> firstDenied(request.arguments(1), user.channels()::allowsChannel);
+            case "psubscribe" -> firstDenied(request.arguments(1), user.channels()::allowsPattern);
+            default -> null;
+        };
+        return denied == null ? null : AccessDenial.of(Reason.CHANNEL, command.name(), "", user, denied);
+    }
+
+    private static byte @Nullable [] firstDenied(List<byte[]> names, Predicate<byte[]> isPermitted) {
+        for (byte[] name : names) {
+            if (!isPermitted.test(name)) {
+                return name;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the error message if the user may not run the command on the cache with any arguments, or else null. */
     public static @Nullable String denialMessage(Command command, User user, String cache) {
         if (command.flags().contains(Command.Flag.ADMIN) && !user.hasPermission(Permission.ADMIN, User.ANY_CACHE)) {
             return denialMessage(command, user, Permission.ADMIN, User.ANY_CACHE);
         }
         for (Permission permission : command.permissions()) {
-            if (!user.hasPermission(permission, cache)) {
+            if (!user.hasPermission(permission, cache) && !isLeftToKeyRules(command, user, permission, cache)) {
                 return denialMessage(command, user, permission, cache);
             }
         }
@@ -40,6 +102,13 @@ public final class CommandPermissions {
                         && !user.hasPermission(Permission.WRITE, Caches.FUNCTIONS)
                 ? denialMessage(command, user, Permission.WRITE, Caches.FUNCTIONS)
                 : null;
+    }
+
+    private static boolean isLeftToKeyRules(Command command, User user, Permission permission, String cache) {
+        return command.keys().hasKeys()
+                ? !user.keyRules().forCache(cache).isEmpty()
+                : user.hasPermissionOnSomeKeys(permission, cache)
+                        && ALLOWED_BY_KEY_RULES.matcher(command.name()).matches();
     }
 
     private static String denialMessage(Command command, User user, Permission permission, String cache) {

@@ -5,7 +5,10 @@ import io.murmur.model.Key;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
+import io.murmur.redis.session.AccessDenial;
+import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.security.User;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
@@ -40,6 +43,7 @@ public abstract class BlockingCall {
     private boolean shouldPollAgain;
     private @Nullable Future<?> nextTick;
     private @Nullable Reply unblockReply;
+    private @Nullable User checkedUser;
 
     /**
      * Creates a command that has not started.
@@ -169,12 +173,25 @@ public abstract class BlockingCall {
     }
 
     private void tick() {
+        checkPermissions();
         if (remainingMillis() <= 0 || call.session().connection().isInputClosed()) {
             complete(emptyReply);
         } else if (millisUntilTick() <= 0) {
             pollNow();
         } else {
             schedule(millisUntilTick());
+        }
+    }
+
+    /** Throws if the user has lost the permission for the command while it was blocked. */
+    private void checkPermissions() {
+        ClientSession session = call.session();
+        if (!Objects.equals(checkedUser, session.user())) {
+            checkedUser = session.user();
+            AccessDenial denial = session.connection().denial(call.request(), call.cache());
+            if (denial != null) {
+                throw call.deny(denial);
+            }
         }
     }
 

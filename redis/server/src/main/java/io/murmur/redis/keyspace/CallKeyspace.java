@@ -5,10 +5,15 @@ import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.SlotSet;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.security.Permission;
+import io.murmur.security.User;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -16,7 +21,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Routes each command to the staged keyspace of its transaction or script, or otherwise to the cluster. */
+/** Routes each command to the staged keyspace of its transaction or script, or otherwise to the cluster. Listings and counts omit the keys that the user may not read. */
 public final class CallKeyspace implements Keyspace {
 
     private final Keyspace cluster;
@@ -132,7 +137,12 @@ public final class CallKeyspace implements Keyspace {
 
     @Override
     public void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback) {
-        run(call, keyspace -> keyspace.count(call, slots, callback));
+        if (hidesKeys(call)) {
+            // Replicas count all keys, so the caller must list the readable ones.
+            callback.accept(new PartialCount(0, slots));
+        } else {
+            run(call, keyspace -> keyspace.count(call, slots, callback));
+        }
     }
 
     @Override
@@ -143,7 +153,32 @@ public final class CallKeyspace implements Keyspace {
             int limit,
             byte @Nullable [] pattern,
             Consumer<KeyPage> callback) {
-        run(call, keyspace -> keyspace.list(call, slots, after, limit, pattern, callback));
+        if (!hidesKeys(call)) {
+            run(call, keyspace -> keyspace.list(call, slots, after, limit, pattern, callback));
+            return;
+        }
+        Consumer<KeyPage> filter = page -> callback.accept(new KeyPage(
+                page.keys().stream()
+                        .filter(key -> call.session().mayRead(key.cache(), key.bytes()))
+                        .toList(),
+                page.rest(),
+                page.last()));
+        run(call, keyspace -> keyspace.list(call, slots, after, limit, narrowed(call, pattern), filter));
+    }
+
+    private static boolean hidesKeys(CommandCall call) {
+        return call.keyKind() == KeyKind.ENTRY
+                && !call.session().mayReadAll(call.cache().name());
+    }
+
+    /** Replaces a pattern for all keys with that of the user's only key rule, so that replicas omit the other keys. */
+    private static byte @Nullable [] narrowed(CommandCall call, byte @Nullable [] pattern) {
+        User user = call.session().user();
+        if (user == null || (pattern != null && !Arrays.equals(pattern, new byte[] {'*'}))) {
+            return pattern;
+        }
+        List<String> readable = user.keyPatterns(Permission.READ, call.cache().name());
+        return readable.size() == 1 ? readable.getFirst().getBytes(StandardCharsets.UTF_8) : pattern;
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.session.AccessDenial;
+import io.murmur.redis.session.AccessDenial.Reason;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
@@ -64,13 +66,18 @@ public final class Databases {
     /**
      * Returns the cache to which {@code MOVE} or {@code COPY} writes a key.
      *
-     * @throws CommandException if the command may not write to the database of this index
+     * @throws CommandException if the command may not write the key in the database of this index
      */
     public CacheSettings destination(CommandCall call, long index, byte[] key) {
         if (isCurrent(call, index)) {
             return call.cache();
         }
-        return writable(call, router.apply(get(call.session().cache(), index), key));
+        CacheSettings cache = router.apply(get(call.session().cache(), index), key);
+        User user = call.session().user();
+        if (user != null && !user.hasPermission(Permission.WRITE, cache.name(), key)) {
+            throw call.deny(AccessDenial.of(Reason.KEY, call.request().name(), cache.name(), user, key));
+        }
+        return cache;
     }
 
     /** Returns whether a command runs in database number {@code index}. */

@@ -4,6 +4,7 @@ import io.murmur.protocol.WireCredentials;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
@@ -89,14 +90,15 @@ public final class CommandAudit {
     }
 
     /** Records a command that lacks a permission. */
-    public void recordDenial(ClientSession session, ClientSession.Denial denial, boolean isFromScript) {
+    public void recordDenial(ClientSession session, AccessDenial denial, boolean isFromScript) {
         String context = isFromScript ? "lua" : session.transaction().isOpen() ? "multi" : "toplevel";
-        AuditEvent event = actor(session).denied(denial.command(), denial.cache(), denial.target(), denial.message());
-        String object = denial.reason().equals("command") ? denial.command() : event.target();
+        AuditEvent event =
+                actor(session).denied(denial.command(), denial.cache(), denial.target(), denial.explanation());
+        String object = denial.reason().text().equals("command") ? denial.command() : event.target();
         Runnable record = () -> log.record(
                 event,
                 new AclLog.Details(
-                        denial.reason(),
+                        denial.reason().text(),
                         context,
                         object,
                         event.actor().user(),

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,9 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class Channels implements PubSubBackend.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Channels.class);
-
-    /** The channels of Sentinel and of CLIENT TRACKING, whose messages this node produces itself. */
-    private static final Set<String> LOCAL_CHANNELS = Set.of("+sdown", "+switch-master", "__redis__:invalidate");
 
     private final Map<Kind, Map<String, Set<Subscriber>>> subscribers = new ConcurrentHashMap<>();
     private final Consumer<Publication> broadcaster;
@@ -175,7 +173,7 @@ public final class Channels implements PubSubBackend.Listener {
         subscribers
                 .values()
                 .forEach(byName -> byName.forEach((name, ofName) -> {
-                    if (!LOCAL_CHANNELS.contains(name)) {
+                    if (!User.NODE_CHANNELS.contains(name)) {
                         all.addAll(ofName);
                     }
                 }));
@@ -246,14 +244,21 @@ public final class Channels implements PubSubBackend.Listener {
     }
 
     private static boolean mayReceive(ClientSession session, Publication notification) {
-        User user = session.user();
+
         BitSet slots = session.connection().masterSlots();
         // Cluster clients subscribe on every master, and expect each notification from one of them.
         return (slots == null || slots.get(Slots.of(KeyspaceNotifier.keyOf(notification))))
                 && notification
                         .cache()
                         .equals(Database.of(session.cache().name()).parent())
-                && (user == null || user.hasPermission(Permission.READ, notification.source()));
+                && mayReadKey(session.user(), notification);
+    }
+
+    /** Returns whether a user, who is null if security is off, may read the key of a keyspace notification. */
+    public static boolean mayReadKey(@Nullable User user, Publication notification) {
+        return user == null
+                || user.hasPermission(Permission.READ, notification.source())
+                || user.hasPermission(Permission.READ, notification.source(), KeyspaceNotifier.keyOf(notification));
     }
 
     private static Kind kind(Publication message) {

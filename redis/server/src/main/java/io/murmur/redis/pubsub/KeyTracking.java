@@ -12,8 +12,6 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.TrackingState;
-import io.murmur.security.Permission;
-import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -437,7 +435,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     /**
      * Sends an invalidation to a reader, unless it has already read the new version. The reader is unregistered
      * immediately, so that a read after the message registers it again. A {@code NOLOOP} connection stays registered,
-     * because it may cache the values it writes. Runs on the connection's event loop.
+     * because it may cache the values it writes, unless it may no longer read the key. Runs on the connection's event loop.
      */
     private void invalidateReader(Registration reader, Invalidation invalidation) {
         TrackingState tracking = reader.session.tracking();
@@ -446,7 +444,10 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             return;
         }
         tracking.forget(invalidation.key());
-        boolean staysRegistered = options != null && options.isNoLoop();
+        boolean staysRegistered = options != null
+                && options.isNoLoop()
+                && reader.session.mayRead(
+                        invalidation.key().cache(), invalidation.key().bytes());
         if (staysRegistered || removeReader(invalidation.key(), reader.id)) {
             sendKey(reader, invalidation);
         }
@@ -489,12 +490,10 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     }
 
     /**
-     * Returns whether a connection tracks and may read the key's cache. Permissions can change after tracking starts.
+     * Returns whether a connection tracks the key's cache and may read the key. Permissions can change after tracking starts.
      */
     private static boolean mayReceive(ClientSession session, Key key) {
-        User user = session.user();
-        return session.tracking().tracksCache(key.cache())
-                && (user == null || user.hasPermission(Permission.READ, key.cache()));
+        return session.tracking().tracksCache(key.cache()) && session.mayRead(key.cache(), key.bytes());
     }
 
     /**

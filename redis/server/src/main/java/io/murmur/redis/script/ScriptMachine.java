@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,11 @@ final class ScriptMachine {
 
         /** Executes a command. An exception aborts the script, and is rethrown after the script has ended. */
         Reply call(CommandRequest request);
+
+        /** Implements {@code redis.acl_check_cmd}: returns 1 if the user may run a command, 0 if not, or an error. */
+        default Reply isPermitted(CommandRequest request) {
+            return Reply.ONE;
+        }
 
         /** Returns the seed of {@code math.random}. */
         default int seed() {
@@ -148,8 +154,8 @@ final class ScriptMachine {
 
     private ScriptMachine() {
         lua.load(prelude(), "=prelude");
-        lua.push(machine -> call(machine, true));
-        lua.push(machine -> call(machine, false));
+        lua.push(machine -> call(machine, CommandExecutor::call, true));
+        lua.push(machine -> call(machine, CommandExecutor::call, false));
         lua.push(machine -> {
             machine.push(ScriptStore.sha1(Objects.requireNonNull(machine.text(1))));
             return 1;
@@ -174,7 +180,8 @@ final class ScriptMachine {
             failedLine = (int) machine.number(1);
             return 0;
         });
-        lua.call(8, 2);
+        lua.push(machine -> call(machine, CommandExecutor::isPermitted, true));
+        lua.call(9, 2);
         lua.push("KEYS");
         lua.push("ARGV");
         lua.pushTable(0);
@@ -205,15 +212,16 @@ final class ScriptMachine {
     }
 
     /**
-     * Implements {@code redis.call}, which raises the error of a command, and {@code redis.pcall}, which returns it.
+     * Passes the arguments on the Lua stack to an action, and raises or returns the error in its reply.
      */
-    private int call(LuaMachine machine, boolean raisesError) {
-        Reply reply = execute(machine);
+    private int call(
+            LuaMachine machine, BiFunction<CommandExecutor, CommandRequest, Reply> action, boolean raisesError) {
+        Reply reply = execute(machine, action);
         LuaReplies.push(machine, reply, protocol);
         return raisesError && reply instanceof Reply.Failed ? LuaMachine.RAISE : 1;
     }
 
-    private Reply execute(LuaMachine machine) {
+    private Reply execute(LuaMachine machine, BiFunction<CommandExecutor, CommandRequest, Reply> action) {
         byte[][] arguments = new byte[machine.size()][];
         if (arguments.length == 0) {
             return Reply.error("ERR Please specify at least one argument for this redis lib call");
@@ -240,7 +248,7 @@ final class ScriptMachine {
         }
         try {
             CommandExecutor commands = Objects.requireNonNull(executor);
-            return ScriptWatchdog.runUninterrupted(() -> commands.call(new CommandRequest(arguments)));
+            return ScriptWatchdog.runUninterrupted(() -> action.apply(commands, new CommandRequest(arguments)));
         } catch (RuntimeException e) {
             thrown = e;
             throw new LuaException("the script was aborted");

@@ -122,6 +122,15 @@ final class ScriptRunner {
         }
 
         @Override
+        public Reply isPermitted(CommandRequest request) {
+            try {
+                return parent.session().connection().denial(request, parent.cache()) == null ? Reply.ONE : Reply.ZERO;
+            } catch (CommandException e) {
+                return Reply.error("ERR Invalid command passed to redis.acl_check_cmd()");
+            }
+        }
+
+        @Override
         public int seed() {
             return staged.random().nextInt();
         }

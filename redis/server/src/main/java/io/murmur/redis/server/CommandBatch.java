@@ -159,7 +159,7 @@ final class CommandBatch {
                 complete(List.of(reply));
             }
         });
-        call.runStep(() -> member.command().command().handler().run(call));
+        call.runStep(() -> member.command().handler().run(call));
     }
 
     /** Sends the replies of the first commands, and continues with the others. */
@@ -215,8 +215,7 @@ final class CommandBatch {
         private Reply run(Member member, StagedKeyspace staged) {
             long writesBefore = staged.writeCount();
             try {
-                return member.call()
-                        .runStaged(staged, member.command().command().handler());
+                return member.call().runStaged(staged, member.command().handler());
             } catch (CommandException e) {
                 if (staged.writeCount() != writesBefore) {
                     // Alone, the command would have no effect.

@@ -10,6 +10,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
+import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Levels;
@@ -80,7 +81,7 @@ final class CommandResolver {
         }
         List<byte[]> keys = command.keys().of(inner);
         CacheSettings cache = CommandPermissions.cache(server.host(), session, command, inner, keys);
-        checkPermissions(command, cache, false);
+        checkPermissions(command, inner, cache, false);
         if (session.protocol() == 2) {
             session.subscriptions().check(command);
         }
@@ -128,7 +129,7 @@ final class CommandResolver {
     /** Resolves a command issued by a script; see {@link ClientSession.Connection#resolve}. */
     ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {
         Command command = command(request);
-        checkPermissions(command, cache, true);
+        checkPermissions(command, request, cache, true);
         return new ResolvedCommand(command, request, session.levels(), cache, new int[0]);
     }
 
@@ -159,14 +160,23 @@ final class CommandResolver {
         return new ResolvedCommand(command, request, session.levels(), session.cache(), new int[0]);
     }
 
-    private void checkPermissions(Command command, CacheSettings cache, boolean isFromScript) {
-        User user = session.user();
-        String error = user == null ? null : CommandPermissions.denialMessage(command, user, cache.name());
-        if (error != null) {
+    private void checkPermissions(Command command, CommandRequest request, CacheSettings cache, boolean isFromScript) {
+        AccessDenial denial = denial(command, request, cache);
+        if (denial != null) {
             server.statistics().of(command).reject();
-            throw session.connection()
-                    .deny(new ClientSession.Denial("command", command.name(), cache.name(), "", error), isFromScript);
+            throw session.connection().deny(denial, isFromScript);
         }
+    }
+
+    /** Implements {@link ClientSession.Connection#denial}. */
+    @Nullable
+    AccessDenial denial(CommandRequest request, CacheSettings cache) {
+        return denial(server.commands().of(request), request, cache);
+    }
+
+    private @Nullable AccessDenial denial(Command command, CommandRequest request, CacheSettings cache) {
+        User user = session.user();
+        return user == null ? null : CommandPermissions.denial(command, request, user, cache.name());
     }
 
     /**

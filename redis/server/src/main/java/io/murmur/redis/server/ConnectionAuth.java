@@ -2,6 +2,7 @@ package io.murmur.redis.server;
 
 import io.murmur.redis.session.ClientSession;
 import io.murmur.security.InsecureClients;
+import io.murmur.security.Permission;
 import io.murmur.security.Security;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
@@ -123,14 +124,28 @@ final class ConnectionAuth {
         return !hasSentCommand && nowNanos - sinceNanos < CONNECTING_NANOS;
     }
 
-    /** Sets the authenticated user. Null logs the client out and restarts the authentication timeout. */
+    /**
+     * Sets the authenticated user. Null logs the client out and restarts the authentication timeout. As in Redis, the
+     * connection is closed if it receives messages that the user may not.
+     */
     void setUser(@Nullable User user) {
         boolean wasAuthenticated = session.user() != null;
         session.setUser(user);
         isClassified = false;
         if (user == null && wasAuthenticated) {
             startTimeout();
+        } else if (user != null && !mayKeepReceiving(user)) {
+            server.logRejection(
+                    session,
+                    "disconnected: user '" + user.name()
+                            + "' has no permission for the connection's subscriptions or MONITOR");
+            channel.close();
         }
+    }
+
+    private boolean mayKeepReceiving(User user) {
+        return session.subscriptions().areAllowedBy(user.channels())
+                && (!session.isMonitor() || user.hasPermission(Permission.ADMIN, User.ANY_CACHE));
     }
 
     /** Reloads the user after the users file has changed. Returns false if the user was removed or has a new secret. */
@@ -141,10 +156,12 @@ final class ConnectionAuth {
         }
         User current = server.security().users().named(before.name());
         if (current != null && current.secret().equals(before.secret())) {
-            session.setUser(current);
+            setUser(current);
             return true;
         }
         server.logRejection(session, "user '" + before.name() + "' was removed or has a new secret");
+        // The connection stays open until its commands have completed, and a blocked one must not complete normally.
+        setUser(before.withoutPermissions());
         return false;
     }
 }

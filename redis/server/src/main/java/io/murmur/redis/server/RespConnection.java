@@ -8,6 +8,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.ProtocolException;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.RequestStream;
+import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
@@ -625,6 +626,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         channel.eventLoop().execute(() -> {
             if (!auth.revalidate()) {
                 stopStartingCommands();
+            } else if (waiting != null) {
+                waiting = waiting.recheckPermissions(session, AccessDenial::error);
             }
         });
     }
@@ -690,9 +693,14 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public CommandException deny(ClientSession.Denial denial, boolean isFromScript) {
+    public @Nullable AccessDenial denial(CommandRequest request, CacheSettings cache) {
+        return resolver.denial(request, cache);
+    }
+
+    @Override
+    public CommandException deny(AccessDenial denial, boolean isFromScript) {
         server.audit().recordDenial(session, denial, isFromScript);
-        return new CommandException("NOPERM " + denial.message());
+        return new CommandException(isFromScript ? denial.errorInScript() : denial.error());
     }
 
     @Override

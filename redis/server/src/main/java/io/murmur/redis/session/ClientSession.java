@@ -10,6 +10,7 @@ import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.security.Permission;
 import io.murmur.security.User;
 import io.netty.channel.EventLoop;
 import java.util.ArrayList;
@@ -34,15 +35,6 @@ public final class ClientSession {
         ALL,
         NONE
     }
-
-    /**
-     * A command that lacks a permission.
-     *
-     * @param reason as in {@code ACL LOG}: {@code command}, {@code key} or {@code channel}
-     * @param target the key or channel, or an empty string
-     * @param message the error for the client, without its code
-     */
-    public record Denial(String reason, String command, String cache, String target, String message) {}
 
     /** The network connection of a session. */
     public interface Connection {
@@ -113,12 +105,20 @@ public final class ClientSession {
          * Resolves a command issued by a script, and checks the user's permissions.
          *
          * @param cache the cache of the script's keys
-         * @throws io.murmur.redis.resp.CommandException if the command is invalid or not permitted
+         * @throws CommandException if the command is invalid or not permitted
          */
         ResolvedCommand resolve(CommandRequest request, CacheSettings cache);
 
-        /** Records a denial in the audit log, and returns the {@code NOPERM} error to throw. Thread-safe. */
-        CommandException deny(Denial denial, boolean isFromScript);
+        /**
+         * Returns why the user may not run a command now, or null if it is permitted. Thread-safe.
+         *
+         * @throws CommandException if the command is unknown, or has the wrong number of arguments
+         */
+        @Nullable
+        AccessDenial denial(CommandRequest request, CacheSettings cache);
+
+        /** Records a denial in the audit log, and returns the exception to throw for it. Thread-safe. */
+        CommandException deny(AccessDenial denial, boolean isFromScript);
 
         /** Returns the connection's {@code CLIENT LIST} entry. Call it on the event loop. */
         ClientInfo info();
@@ -161,7 +161,9 @@ public final class ClientSession {
     private int protocol = 2;
     private Levels defaultLevels = Levels.CACHE_DEFAULTS;
     private Levels levels = defaultLevels;
-    private @Nullable User user;
+    /** Volatile, because scripts check it on other threads. */
+    private volatile @Nullable User user;
+
     private String name = "";
     private String clientLibrary = "";
     private String clientLibraryVersion = "";
@@ -274,6 +276,18 @@ public final class ClientSession {
     /** Returns the authenticated user, or null if security is disabled or the client has not authenticated. */
     public @Nullable User user() {
         return user;
+    }
+
+    /** Returns whether the user may read all keys of a cache. Thread-safe. */
+    public boolean mayReadAll(String cacheName) {
+        User current = user;
+        return current == null || current.hasPermission(Permission.READ, cacheName);
+    }
+
+    /** Returns whether the user may read a key. Thread-safe. */
+    public boolean mayRead(String cacheName, byte[] key) {
+        User current = user;
+        return current == null || current.hasPermission(Permission.READ, cacheName, key);
     }
 
     public void setUser(@Nullable User newUser) {

@@ -312,8 +312,12 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     /** Records that the user may not use a cache in this command, and returns the {@code NOPERM} error to throw. */
     public CommandException deny(String cacheName, String message) {
-        return session.connection()
-                .deny(new ClientSession.Denial("command", request.name(), cacheName, "", message), isFromScript());
+        return deny(AccessDenial.ofCommand(request.name(), cacheName, message));
+    }
+
+    /** Records a denial of this command, and returns the error to throw. */
+    public CommandException deny(AccessDenial denial) {
+        return session.connection().deny(denial, isFromScript());
     }
 
     /** Completes the command with an error. The text must start with a code, such as {@code ERR}. */

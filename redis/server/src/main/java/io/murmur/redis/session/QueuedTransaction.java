@@ -6,10 +6,12 @@ import io.murmur.model.Key;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +66,7 @@ public final class QueuedTransaction {
     private final Map<Key, KeySnapshot> watched = new LinkedHashMap<>();
     private List<ResolvedCommand> queued = new ArrayList<>();
     private @Nullable CacheSettings watchedCache;
+    private @Nullable User userAtStart;
     private boolean isOpen;
     private boolean isAborted;
 
@@ -79,8 +82,16 @@ public final class QueuedTransaction {
     }
 
     /** Starts a transaction, for {@code MULTI}. */
-    public void open() {
+    public void open(@Nullable User user) {
         isOpen = true;
+        userAtStart = user;
+    }
+
+    /** Makes the queued commands fail for which the user has lost the permission since {@code MULTI}. */
+    public void recheckPermissions(ClientSession session) {
+        if (!Objects.equals(userAtStart, session.user())) {
+            queued.replaceAll(command -> command.recheckPermissions(session, AccessDenial::errorInTransaction));
+        }
     }
 
     /** Returns whether a command must be queued instead of run. */
@@ -94,11 +105,11 @@ public final class QueuedTransaction {
             if (command.command().name().equals("select")) {
                 // The commands queued after it belong to the new database. EXEC runs it again, and reports any error.
                 CommandCall preview = call.detached();
-                preview.runStep(() -> command.command().handler().run(preview));
+                preview.runStep(() -> command.handler().run(preview));
             }
             call.reply(queue(command, sharedBudget));
         } else {
-            command.command().handler().run(call);
+            command.handler().run(call);
         }
     }
 

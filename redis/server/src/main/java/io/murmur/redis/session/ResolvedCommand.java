@@ -6,15 +6,27 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A validated request that is ready to run or to be queued in a transaction.
  *
  * @param cache the cache that stores the keys
  * @param keyHashes the hashes of the keys; empty if the command may access any key
+ * @param handler the command's handler, unless the user has {@linkplain #recheckPermissions lost the permission}
  */
 public record ResolvedCommand(
-        Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keyHashes) {
+        Command command,
+        CommandRequest request,
+        Levels levels,
+        CacheSettings cache,
+        int[] keyHashes,
+        Command.Handler handler) {
+
+    public ResolvedCommand(
+            Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keyHashes) {
+        this(command, request, levels, cache, keyHashes, command.handler());
+    }
 
     /** Returns whether the command must not run concurrently with other commands of its connection. */
     public boolean isExclusive() {
@@ -36,6 +48,16 @@ public record ResolvedCommand(
         return command.keys().of(request);
     }
 
+    /** Returns this command if it is still permitted, and otherwise one that only replies with an error. */
+    public ResolvedCommand recheckPermissions(ClientSession session, Function<AccessDenial, String> error) {
+        AccessDenial denial = session.connection().denial(request, cache);
+        if (denial == null) {
+            return this;
+        }
+        session.connection().deny(denial, false);
+        return new ResolvedCommand(command, request, levels, cache, keyHashes, call -> call.fail(error.apply(denial)));
+    }
+
     /** Runs the command on behalf of an enclosing command, and records it in the statistics. */
     public void run(CommandCall parent, Consumer<Reply> callback) {
         CommandRecorder recorder = parent.session().newRecorder();
@@ -45,7 +67,7 @@ public record ResolvedCommand(
             recorder.publish();
             callback.accept(reply);
         });
-        part.runStep(() -> command.handler().run(part));
+        part.runStep(() -> handler.run(part));
     }
 
     /**
@@ -57,7 +79,7 @@ public record ResolvedCommand(
         long startNanos = System.nanoTime();
         Reply reply;
         try {
-            reply = new CommandCall(this, session, ignored -> {}).runStaged(staged, command.handler(), isFromScript);
+            reply = new CommandCall(this, session, ignored -> {}).runStaged(staged, handler, isFromScript);
         } catch (CommandException e) {
             reply = e.reply();
         }

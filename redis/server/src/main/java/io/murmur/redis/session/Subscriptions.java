@@ -1,6 +1,8 @@
 package io.murmur.redis.session;
 
 import io.murmur.redis.resp.CommandException;
+import io.murmur.security.ChannelRules;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -76,6 +78,14 @@ public final class Subscriptions {
     /** Returns whether the connection has any subscription. */
     public boolean isSubscribed() {
         return size > 0;
+    }
+
+    /** Returns whether channel rules allow all subscriptions. */
+    public boolean areAllowedBy(ChannelRules rules) {
+        return names.entrySet().stream()
+                .allMatch(ofKind -> ofKind.getValue().stream()
+                        .map(name -> name.getBytes(StandardCharsets.ISO_8859_1))
+                        .allMatch(ofKind.getKey() == Kind.PATTERN ? rules::allowsPattern : rules::allowsChannel));
     }
 
     /**

@@ -1,7 +1,9 @@
 -- Sets up the Redis scripting API and the sandbox. Runs once per interpreter, with these host functions as arguments:
--- call(...), pcall(...), sha1hex(text), log(level, text), clock(), setresp(version), protect(table), failed_at(line).
+-- call(...), pcall(...), sha1hex(text), log(level, text), clock(), setresp(version), protect(table), failed_at(line),
+-- is_permitted(...).
 -- Returns a table of functions (load_library, call_function and math.randomseed) and the error handler.
 local host_call, host_pcall, host_sha1hex, host_log, host_clock, host_setresp, host_protect, host_failed_at = ...
+local host_is_permitted = select(9, ...)
 local error, pairs, pcall, rawget, select = error, pairs, pcall, rawget, select
 local tonumber, tostring, type = tonumber, tostring, type
 local concat = table.concat
@@ -58,6 +60,8 @@ function redis.log(level, ...)
   if level < 0 or level > 3 then error({err = 'ERR Invalid debug level.'}, 0) end
   host_log(level, concat({...}, ' '))
 end
+
+function redis.acl_check_cmd(...) return host_is_permitted(...) == 1 end
 
 function redis.setresp(version)
   if version ~= 2 and version ~= 3 then error({err = 'ERR RESP version must be 2 or 3.'}, 0) end

@@ -71,8 +71,13 @@ public class StubConnection implements ClientSession.Connection {
     }
 
     @Override
-    public CommandException deny(ClientSession.Denial denial, boolean isFromScript) {
-        return new CommandException("NOPERM " + denial.message());
+    public @Nullable AccessDenial denial(CommandRequest request, CacheSettings cache) {
+        return null;
+    }
+
+    @Override
+    public CommandException deny(AccessDenial denial, boolean isFromScript) {
+        return new CommandException(denial.error());
     }
 
     @Override

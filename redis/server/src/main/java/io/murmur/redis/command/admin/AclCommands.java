@@ -10,6 +10,7 @@ import io.murmur.redis.command.LevelOptions;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
@@ -218,7 +219,7 @@ public final class AclCommands implements CommandGroup {
             selectors.add(new Reply.Pairs(List.of(
                     CommandSupport.pair("commands", Reply.bulk(rules.commands())),
                     CommandSupport.pair("keys", Reply.bulk(rules.keys())),
-                    CommandSupport.pair("channels", Reply.bulk(AclRules.CHANNELS)),
+                    CommandSupport.pair("channels", Reply.bulk(rules.channels())),
                     CommandSupport.pair("cache", Reply.bulk(cache)))));
         }
         call.reply(user(List.of("on"), globalRules(user), selectors));
@@ -233,7 +234,7 @@ public final class AclCommands implements CommandGroup {
                 CommandSupport.pair("passwords", Reply.EMPTY_ARRAY),
                 CommandSupport.pair("commands", Reply.bulk(rules.commands())),
                 CommandSupport.pair("keys", Reply.bulk(rules.keys())),
-                CommandSupport.pair("channels", Reply.bulk(AclRules.CHANNELS)),
+                CommandSupport.pair("channels", Reply.bulk(rules.channels())),
                 CommandSupport.pair("selectors", new Reply.Array(selectors))));
     }
 
@@ -250,8 +251,8 @@ public final class AclCommands implements CommandGroup {
         Command command = commands.get().of(inner);
         String cache = CommandPermissions.cache(cacheLookup, call.session(), command, inner)
                 .name();
-        String denial = user == null ? null : CommandPermissions.denialMessage(command, user, cache);
-        call.reply(denial == null ? Reply.OK : Reply.bulk(denial));
+        AccessDenial denial = user == null ? null : CommandPermissions.denial(command, inner, user, cache);
+        call.reply(denial == null ? Reply.OK : Reply.bulk(denial.explanation()));
     }
 
     // ---- ACL LOG

@@ -3,21 +3,23 @@ package io.murmur.redis.command.admin;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.session.Command;
+import io.murmur.security.KeyRule;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A user's permissions in Redis ACL syntax.
  *
- * @param keys the rule for key access
+ * @param keys the rules for keys
+ * @param channels the rules for channels
  * @param commands the rules for commands
  */
-record AclRules(String keys, String commands) {
+record AclRules(String keys, String channels, String commands) {
 
-    /** Every authenticated user may access all channels. */
-    static final String CHANNELS = "&*";
-
-    static final AclRules EVERYTHING = new AclRules("~*", "+@all");
+    static final AclRules EVERYTHING = new AclRules("~*", "&*", "+@all");
 
     /**
      * Returns the rules that describe a user's permissions on a cache.
@@ -26,7 +28,7 @@ record AclRules(String keys, String commands) {
      */
     static AclRules of(User user, String cache, Commands all) {
         if (user.hasPermission(Permission.ADMIN, User.ANY_CACHE)) {
-            return EVERYTHING;
+            return new AclRules(EVERYTHING.keys(), user.channels().text(), EVERYTHING.commands());
         }
         StringBuilder permitted = new StringBuilder("+@all -@admin");
         StringBuilder forbidden = new StringBuilder();
@@ -44,19 +46,28 @@ record AclRules(String keys, String commands) {
             }
         }
         return new AclRules(
-                keys(user.hasPermission(Permission.READ, cache), user.hasPermission(Permission.WRITE, cache)),
+                keys(user, cache),
+                user.channels().text(),
                 permitted.append(forbidden).toString());
     }
 
-    private static String keys(boolean mayRead, boolean mayWrite) {
-        if (mayRead && mayWrite) {
-            return "~*";
-        }
-        return mayRead ? "%R~*" : mayWrite ? "%W~*" : "";
+    /** Adds the permissions on the whole cache to each key rule, because Redis does not combine different rules. */
+    private static String keys(User user, String cache) {
+        Set<Permission> onAllKeys = Stream.of(Permission.READ, Permission.WRITE)
+                .filter(permission -> user.hasPermission(permission, cache))
+                .collect(Collectors.toSet());
+        KeyRule allKeys = new KeyRule("*", onAllKeys);
+        Stream<KeyRule> further = user.keyRules().forCache(cache).stream()
+                .filter(rule -> !onAllKeys.containsAll(rule.permissions()))
+                .map(rule -> rule.plus(allKeys));
+        return Stream.concat(onAllKeys.isEmpty() ? Stream.empty() : Stream.of(allKeys), further)
+                .map(KeyRule::text)
+                .collect(Collectors.joining(" "));
     }
 
     /** Formats the rules as one line of a Redis ACL file. */
     String text() {
-        return (keys.isEmpty() ? "resetkeys" : keys) + " " + CHANNELS + " " + commands;
+        String channelRules = channels.equals(EVERYTHING.channels()) ? channels : ("resetchannels " + channels).strip();
+        return (keys.isEmpty() ? "resetkeys" : keys) + " " + channelRules + " " + commands;
     }
 }

@@ -378,8 +378,9 @@ public final class ClusterCommands implements CommandGroup {
     // ---- local keys
 
     private CompletableFuture<Boolean> visitKeys(CommandCall call, int slot, Predicate<byte[]> visitor) {
+        String cache = call.session().cache().name();
         return call.session().visibleSlots().contains(slot)
-                ? localKeys.ofSlot(call.session().cache().name(), slot, visitor)
+                ? localKeys.ofSlot(cache, slot, key -> !call.session().mayRead(cache, key) || visitor.test(key))
                 : CompletableFuture.completedFuture(true);
     }
 

@@ -14,6 +14,7 @@ import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
+import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -186,9 +187,14 @@ public final class PubSubCommands implements CommandGroup {
         Glob pattern = request.size() > 2 ? CommandRequest.glob(request.argument(2)) : null;
         call.reply(new Reply.Array(channels.get().names(kind).stream()
                 .map(name -> name.getBytes(ISO_8859_1))
-                .filter(name -> pattern == null || pattern.matches(name))
+                .filter(name -> (pattern == null || pattern.matches(name)) && mayUse(call, name))
                 .map(Reply.Bulk::new)
                 .toList()));
+    }
+
+    private static boolean mayUse(CommandCall call, byte[] channel) {
+        User user = call.session().user();
+        return user == null || user.channels().allowsChannel(channel);
     }
 
     private void count(CommandCall call, Kind kind) {
@@ -196,7 +202,8 @@ public final class PubSubCommands implements CommandGroup {
         List<Reply> counts = new ArrayList<>();
         for (int index = 2; index < request.size(); index++) {
             counts.add(new Reply.Bulk(request.argument(index)));
-            counts.add(Reply.number(channels.get().count(kind, name(request, index))));
+            boolean isVisible = mayUse(call, request.argument(index));
+            counts.add(Reply.number(isVisible ? channels.get().count(kind, name(request, index)) : 0));
         }
         call.reply(new Reply.Array(counts));
     }

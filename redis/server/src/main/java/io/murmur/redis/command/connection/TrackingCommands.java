@@ -8,12 +8,15 @@ import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.AccessDenial;
+import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.TrackingState;
 import io.murmur.redis.session.TrackingState.Mode;
 import io.murmur.security.Permission;
+import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -166,6 +169,7 @@ final class TrackingCommands {
         CommandRequest request = call.request();
         Options options = new Options(request, clients.get());
         if (request.is(2, "on")) {
+            checkRedirect(call.session(), clients.get().session(options.redirectId));
             TrackingState.Options trackingOptions =
                     options.toTrackingOptions(call.session().tracking().options());
             clients.get().tracking().start(call.session(), trackingOptions, () -> call.reply(Reply.OK));
@@ -174,6 +178,23 @@ final class TrackingCommands {
             call.reply(Reply.OK);
         } else {
             throw CommandException.syntax();
+        }
+    }
+
+    /** Keeps a user with key rules from sending messages to the connections of other users. */
+    private static void checkRedirect(ClientSession session, @Nullable ClientSession target) {
+        User user = session.user();
+        if (user == null || target == null || user.keyRules().isEmpty()) {
+            return;
+        }
+        User other = target.user();
+        if (other == null || !other.name().equals(user.name())) {
+            String message = "User " + user.name() + " has no permissions to redirect to a client of another user";
+            throw session.connection()
+                    .deny(
+                            AccessDenial.ofCommand(
+                                    "client|tracking", session.cache().name(), message),
+                            false);
         }
     }
 

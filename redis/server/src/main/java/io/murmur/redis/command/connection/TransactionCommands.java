@@ -82,7 +82,7 @@ public final class TransactionCommands implements CommandGroup {
             call.fail("ERR MULTI calls can not be nested");
             return;
         }
-        transaction.open();
+        transaction.open(call.session().user());
         call.reply(Reply.OK);
     }
 
@@ -129,6 +129,7 @@ public final class TransactionCommands implements CommandGroup {
             call.fail("ERR EXEC without MULTI");
             return;
         }
+        transaction.recheckPermissions(call.session());
         boolean isAborted = transaction.isAborted();
         Map<Key, KeySnapshot> watched = transaction.watched();
         List<ResolvedCommand> commands = call.session().endTransaction();

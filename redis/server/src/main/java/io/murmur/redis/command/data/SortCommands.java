@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.MemberSet;
@@ -71,6 +73,13 @@ public final class SortCommands implements CommandGroup {
     }
 
     private void sort(CommandCall call, SortOptions options) {
+        // As in Redis, because the elements decide which keys a pattern reads.
+        if (!call.session().mayReadAll(call.cache().name())) {
+            check(options.weights() == null, "ERR BY option of SORT denied due to insufficient ACL permissions.");
+            check(
+                    options.getPatterns().isEmpty(),
+                    "ERR GET option of SORT denied due to insufficient ACL permissions.");
+        }
         byte[] source = call.request().argument(1);
         byte[] target = options.target();
         if (target != null && !call.isStaged()) {

@@ -19,8 +19,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
-import io.murmur.security.Permission;
-import io.murmur.security.User;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -253,9 +251,7 @@ public final class StringCommands implements CommandGroup {
         CommandRequest request = call.request();
         SetOptions options = SetOptions.parseSet(request, 3);
         byte[] value = value(request.argument(2));
-        if (options.returnsPrevious()) {
-            requireRead(call);
-        }
+
         Expiry requested = options.lifetime(request, keyspace);
         Expiry lifetime = requested == null ? defaultExpiry(call) : requested;
         if (options.keepsExpiry()) {
@@ -271,14 +267,6 @@ public final class StringCommands implements CommandGroup {
         return options.returnsPrevious()
                 ? StringUpdates.getAndSet(key, value, lifetime, options.condition())
                 : StringUpdates.set(key, value, lifetime, options.condition(), Reply.OK, Reply.NIL);
-    }
-
-    private static void requireRead(CommandCall call) {
-        User user = call.session().user();
-        if (user != null && !user.hasPermission(Permission.READ, call.cache().name())) {
-            throw call.deny(
-                    call.cache().name(), "this user has no permissions to access one of the keys used as arguments");
-        }
     }
 
     /**
