@@ -13,6 +13,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.RequestTrace;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.RespClient;
 import io.murmur.node.Node;
 import io.murmur.node.RawConnection;
 import io.murmur.node.Requests;
@@ -26,12 +27,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,7 +49,6 @@ class RequestTracingTest {
             .traced()
             // Longer than the node's timeout, so that the node reports the timeout before the client does.
             .timeout(Duration.ofSeconds(20));
-    private static final String SLOW_THRESHOLD_SETTING = "slow-request-threshold";
 
     @RegisterExtension
     static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
@@ -84,48 +86,70 @@ class RequestTracingTest {
     }
 
     @Test
-    void listsRecentSlowRequestsWithoutValues() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, Map.of(SLOW_THRESHOLD_SETTING, "0ms"), "a", "b", "c");
-                MurmurClient client = cluster.client()) {
+    void listsSlowRequestsOfAllNodesAndBothProtocolsWithoutValues() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
+                MurmurClient client = cluster.client();
+                RespClient redis = new RespClient(cluster.node("b").respPort())) {
+            redis.run("CLIENT SETNAME shop");
+            redis.run("CONFIG SET slowlog-log-slower-than 0");
+            cluster.node("a").slowLog().thresholdMicros(0);
+            cluster.node("c").slowLog().thresholdMicros(0);
             // Spread the requests over several shards and coordinators.
             for (int i = 0; i < 20; i++) {
                 TestCluster.strings(client).put("key/" + i + "?\u00fc", "a value", ConsistencyLevel.ALL);
             }
+            redis.execute("HSET", "hash", "field", "a value");
+            redis.run("MIGRATE host 1 key 0 1 AUTH secret");
 
+            Node node = cluster.node("a");
+            JsonNode page = getJson(node, "/requests/slow");
+            assertThat(page.toString()).doesNotContain("a value");
+            assertThat(page.at("/thresholdMillis").asInt(-1)).isZero();
+            List<JsonNode> requests = page.at("/latestFirst").valueStream().toList();
+            assertThat(requests)
+                    .extracting(request -> Instant.parse(request.at("/at").asText()))
+                    .isSortedAccordingTo(Comparator.reverseOrder());
             // Use a set, because the client may have hedged a slow request to a second coordinator.
             Set<String> found = new HashSet<>();
-            for (String name : List.of("a", "b", "c")) {
-                Node node = cluster.node(name);
-                String text = get(node, "/requests/slow").body();
-                assertThat(text).doesNotContain("a value");
-                JsonNode page = getJson(node, "/requests/slow");
-                assertThat(page.at("/thresholdMillis").asInt()).isZero();
-                long before = Long.MAX_VALUE;
-                for (JsonNode request : page.at("/latestFirst")) {
-                    long ended = Instant.parse(request.at("/started").asText()).toEpochMilli()
-                            + request.at("/micros").asLong() / 1000;
-                    assertThat(ended).isLessThanOrEqualTo(before);
-                    before = ended;
-                    if (request.at("/key").asText().startsWith("key/")) {
-                        found.add(request.at("/key").asText());
-                        assertThat(request.at("/coordinator").asText()).isEqualTo(name);
-                        assertThat(request.at("/level").asText()).isEqualTo("ALL");
-                        assertThat(request.at("/steps").findValuesAsText("node"))
-                                .containsExactlyInAnyOrder("a", "b", "c");
-                        assertThat(request.at("/steps").findValuesAsText("answer"))
-                                .containsOnly("held");
-                        assertThat(getJson(node, request.at("/href").asText()).at("/key"))
-                                .isEqualTo(request.at("/key"));
-                    }
+            for (JsonNode request : requests) {
+                long waits = Stream.of("queue", "conflict", "disk", "replica")
+                        .mapToLong(part -> request.required(part + "Micros").asLong())
+                        .sum();
+                assertThat(request.at("/otherMicros").asLong())
+                        .isNotNegative()
+                        .isEqualTo(request.at("/micros").asLong() - waits);
+                if (request.at("/key").asText().startsWith("key/")) {
+                    found.add(request.at("/key").asText());
+                    assertThat(waits).isPositive();
+                    assertThat(request.at("/protocol").asText() + " "
+                                    + request.at("/command").asText())
+                            .isEqualTo("java put");
+                    assertThat(request.at("/client/address").asText()).startsWith("127.0.0.1:");
+                    assertThat(request.at("/trace/coordinator")).isEqualTo(request.at("/node"));
+                    assertThat(request.at("/trace/steps").findValuesAsText("node"))
+                            .contains("a", "b", "c");
+                    assertThat(getJson(node, request.at("/href").asText()).at("/key"))
+                            .isEqualTo(request.at("/key"));
                 }
-                // A hedged request may still complete between the two reads.
-                Await.until("the metric and the endpoint have the same count", () -> {
-                    long count =
-                            getJson(node, "/requests/slow").at("/sinceStart").asLong();
-                    return get(node, "/metrics").body().contains("murmur_slow_requests_total " + (double) count + "\n");
-                });
             }
             assertThat(found).hasSize(20);
+            assertThat(requests).anySatisfy(request -> {
+                assertThat(Stream.of("/node", "/protocol", "/command", "/key", "/client/name")
+                                .map(field -> request.at(field).asText()))
+                        .containsExactly("b", "redis", "hset", "hash", "shop");
+                assertThat(request.at("/diskMicros").asLong()
+                                + request.at("/replicaMicros").asLong())
+                        .isPositive();
+            });
+            assertThat(redis.run("SLOWLOG GET -1")).contains("java:put", "HSET").doesNotContain("secret");
+
+            // A hedged request may still complete between the two reads.
+            Await.until(
+                    "the metric counts the slow requests",
+                    () -> get(node, "/metrics")
+                            .body()
+                            .contains("murmur_slow_requests_total "
+                                    + (double) node.slowLog().total() + "\n"));
         }
     }
 
@@ -166,7 +190,7 @@ class RequestTracingTest {
                 client.send(Requests.putWithoutDeadline(1, "key"));
                 client.receive();
 
-                JsonNode completed = getJson(node, "/requests/slow").at("/latestFirst/0");
+                JsonNode completed = getJson(node, "/requests/slow").at("/latestFirst/0/trace");
                 assertThat(completed.at("/outcome").asText()).isEqualTo("timeout");
                 assertThat(completed.at("/steps").findValuesAsText("answer")).contains("timeout");
                 assertThat(getJson(node, "/requests").at("/underway").asInt()).isZero();

@@ -30,6 +30,8 @@ import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.sketch.HotKeySketch;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.PagedStringReplies;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -637,37 +639,50 @@ public final class Engine implements Receiver {
         }
     }
 
-    @Override
+    /** Runs a request of an {@linkplain Requester#UNKNOWN unknown} client; see {@link Receiver#call}. */
     public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
         call(request, sinceNanos, Requester.UNKNOWN, callerLoop, reply);
     }
 
     /** Runs a request that waits for slow or overloaded nodes as long as its client does, up to its deadline. */
+    @Override
     public void call(
             ClientRequest request,
             long sinceNanos,
             Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> reply) {
+        WaitRecorder waits = requester.waits();
         if (request instanceof ClientRequest.GetChanges getChanges) {
-            control.run(() -> journals.poll(getChanges, replyTo(request, callerLoop, reply)));
+            control.run(() -> journals.poll(getChanges, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.GetInvalidations getInvalidations) {
-            control.run(() -> invalidations.poll(getInvalidations, replyTo(request, callerLoop, reply)));
+            control.run(() -> invalidations.poll(getInvalidations, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.View view
                 && view.operation().type().isCombination()) {
             EngineShard shard = router.shardOf(view.key());
-            shard.loop().run(() -> shard.commits().combineSets(view, sinceNanos, replyTo(request, callerLoop, reply)));
+            shard.run(
+                    waits,
+                    () -> shard.commits()
+                            .combineSets(view, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.View view) {
             EngineShard shard = router.shardOf(view.key());
-            shard.loop().run(() -> shard.views().coordinate(view, sinceNanos, replyTo(request, callerLoop, reply)));
+            shard.run(
+                    waits,
+                    () -> shard.views()
+                            .coordinate(view, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Commit commit) {
             EngineShard shard = router.nearestShard(
                     commit.steps().getFirst().request().key().slot());
-            shard.loop().run(() -> shard.commits().coordinate(commit, sinceNanos, replyTo(request, callerLoop, reply)));
+            shard.run(
+                    waits,
+                    () -> shard.commits()
+                            .coordinate(commit, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Preview preview) {
             EngineShard shard = router.shardOf(preview.key());
-            shard.loop()
-                    .run(() -> shard.previews().coordinate(preview, sinceNanos, replyTo(request, callerLoop, reply)));
+            shard.run(
+                    waits,
+                    () -> shard.previews()
+                            .coordinate(preview, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Clear clear) {
             control.run(() -> changes.clearStarted(clear.cache()));
             router.call(clear, sinceNanos, requester, callerLoop, result -> {
@@ -681,10 +696,14 @@ public final class Engine implements Receiver {
 
     /** Runs a request for a client that cannot read pages; see {@link PagedStringReplies}. */
     public void callWithWholeStrings(
-            ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
-        call(request, sinceNanos, callerLoop, response -> {
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
+        call(request, sinceNanos, requester, callerLoop, response -> {
             if (PagedStringReplies.hasRoot(response)) {
-                new PagedStringReplies(pages, settings.membership().caches(), callerLoop)
+                new PagedStringReplies(pages, settings.membership().caches(), callerLoop, requester.waits())
                         .complete(request, sinceNanos, response, reply);
             } else {
                 reply.accept(response);
@@ -693,11 +712,11 @@ public final class Engine implements Receiver {
     }
 
     private Consumer<ClientReply.Result> replyTo(
-            ClientRequest request, Executor callerLoop, Consumer<ClientReply> reply) {
+            ClientRequest request, WaitRecorder waits, Executor callerLoop, Consumer<ClientReply> reply) {
         return Invariants.once(result -> {
             Ring now = ring();
             ClientReply response = new ClientReply.One(request.id(), now == null ? 0 : now.epoch(), result);
-            callerLoop.execute(() -> reply.accept(response));
+            callerLoop.execute(waits.afterWait(WaitCause.QUEUE, clock::monotonicNanos, () -> reply.accept(response)));
         });
     }
 

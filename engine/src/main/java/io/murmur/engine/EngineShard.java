@@ -18,6 +18,8 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.CommitCoordinator;
 import io.murmur.datatypes.operation.EmptyQueues;
 import io.murmur.datatypes.operation.PreviewCoordinator;
@@ -63,6 +65,9 @@ import java.util.stream.IntStream;
  * <p>Use it only on its event loop, unless a method is documented as thread-safe.
  */
 public final class EngineShard {
+
+    /** A request that moves between event loops faster than this records no wait, which spares it a lock. */
+    private static final long MIN_QUEUEING_NANOS = 1_000_000;
 
     private static final int LATENCY_SAMPLE_INTERVAL = 16;
 
@@ -203,7 +208,7 @@ public final class EngineShard {
                 settings.inspectionTimeout());
         this.isAntiEntropyEnabled = testHooks.isAntiEntropyEnabled();
         ViewCoordinator.Reader reader =
-                (get, sinceNanos, reply) -> coordinate(get, sinceNanos, Requester.UNKNOWN, reply);
+                (get, sinceNanos, waits, reply) -> coordinate(get, sinceNanos, Requester.unknown(waits), reply);
         this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, reader);
         this.commits = new CommitCoordinator(loop, clock, rings, quorumSettings, quorum.limits(), pages);
         long previewBytes =
@@ -225,17 +230,35 @@ public final class EngineShard {
      */
     public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
         Operation operation = request instanceof AtomicRequest.OneKey ? Operation.CHANGE : Operation.CHANGE_ALL;
-        run(operation, request.sinceNanos(), callerLoop, callback, done -> quorum.submit(request, done));
+        run(
+                operation,
+                request.sinceNanos(),
+                request.requester().waits(),
+                callerLoop,
+                callback,
+                done -> quorum.submit(request, done));
     }
 
     /** Lists keys; see {@link QuorumShard#keys}. Thread-safe. */
     void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
-        run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.keys(call, done));
+        run(
+                Operation.LIST_KEYS,
+                clock.monotonicNanos(),
+                call.waits(),
+                callerLoop,
+                callback,
+                done -> quorum.keys(call, done));
     }
 
     /** Counts keys; see {@link QuorumShard#countKeys}. Thread-safe. */
     void countKeys(CountCall call, Executor callerLoop, Consumer<CountOutcome> callback) {
-        run(Operation.LIST_KEYS, clock.monotonicNanos(), callerLoop, callback, done -> quorum.countKeys(call, done));
+        run(
+                Operation.LIST_KEYS,
+                clock.monotonicNanos(),
+                call.waits(),
+                callerLoop,
+                callback,
+                done -> quorum.countKeys(call, done));
     }
 
     /**
@@ -244,22 +267,64 @@ public final class EngineShard {
     private <T> void run(
             Operation operation,
             long sinceNanos,
+            WaitRecorder waits,
             Executor callerLoop,
             Consumer<T> callback,
             Consumer<Consumer<T>> request) {
-        Executor caller = loop.isCurrent() ? Runnable::run : callerLoop;
+        Executor caller = loop.isCurrent() ? Runnable::run : waits.queueingIn(callerLoop, clock::monotonicNanos);
         Consumer<T> once = Invariants.once(callback);
-        loop.run(() -> request.accept(outcome -> {
-            latencies.record(operation, clock.monotonicNanos() - sinceNanos);
-            if (outcome instanceof CasOutcome.Failed<?> failed) {
-                latencies.recordFailure(failed.failure());
-            } else if (outcome instanceof CountOutcome.Failed failed) {
-                latencies.recordFailure(failed.failure());
-            } else if (outcome instanceof KeysOutcome.Failed failed) {
-                latencies.recordFailure(failed.failure());
-            }
-            caller.execute(() -> once.accept(outcome));
-        }));
+        run(
+                waits,
+                () -> request.accept(outcome -> {
+                    latencies.record(operation, clock.monotonicNanos() - sinceNanos);
+                    if (outcome instanceof CasOutcome.Failed<?> failed) {
+                        latencies.recordFailure(failed.failure());
+                    } else if (outcome instanceof CountOutcome.Failed failed) {
+                        latencies.recordFailure(failed.failure());
+                    } else if (outcome instanceof KeysOutcome.Failed failed) {
+                        latencies.recordFailure(failed.failure());
+                    }
+                    caller.execute(() -> once.accept(outcome));
+                }));
+    }
+
+    /** Runs a step of a request on this shard's event loop, and records how long it is queued there. Thread-safe. */
+    void run(WaitRecorder waits, Runnable step) {
+        if (loop.isCurrent()) {
+            step.run();
+        } else {
+            loop.execute(waits.afterWait(WaitCause.QUEUE, clock::monotonicNanos, step));
+        }
+    }
+
+    /**
+     * Coordinates a request from another thread, and passes the reply to {@code callerLoop}. Thread-safe. Most requests take
+     * this path, so it reads the clock only once in each direction.
+     */
+    void coordinateFrom(
+            Executor callerLoop,
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Consumer<ClientReply> reply) {
+        loop.execute(() -> {
+            recordQueueing(requester, sinceNanos);
+            coordinate(
+                    request,
+                    sinceNanos,
+                    requester,
+                    response -> callerLoop.execute(() -> {
+                        recordQueueing(requester, sinceNanos);
+                        reply.accept(response);
+                    }));
+        });
+    }
+
+    private void recordQueueing(Requester requester, long sinceNanos) {
+        long now = clock.monotonicNanos();
+        if (now - sinceNanos >= MIN_QUEUEING_NANOS) {
+            requester.waits().addWait(WaitCause.QUEUE, sinceNanos, now);
+        }
     }
 
     /** Returns this shard's event loop. Thread-safe. */

@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.Requester;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
@@ -21,7 +22,12 @@ public interface Receiver {
      * @param sinceNanos the arrival time of the request, on the node's monotonic clock
      * @param callerLoop the caller's event loop, which runs {@code reply}
      */
-    void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply);
+    void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply);
 
     /** Loads the data of these keys into the CPU cache, because the calling thread is about to read them. */
     void prefetch(List<Key> keys);

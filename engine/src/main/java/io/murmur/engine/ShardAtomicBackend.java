@@ -6,6 +6,7 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
@@ -43,10 +44,10 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
     }
 
     @Override
-    public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
-        loopOf(key).run(() -> {
+    public void call(Key key, ClientRequest request, WaitRecorder waits, Consumer<ClientReply> callback) {
+        router.shardOf(key).run(waits, () -> {
             QuorumShard quorum = router.shardOf(key).quorum();
-            quorum.coordinate(request, clock.monotonicNanos(), Requester.INTERNAL, callback);
+            quorum.coordinate(request, clock.monotonicNanos(), Requester.internal(waits), callback);
             if (request instanceof ClientRequest.PutAll) {
                 // New pages then share a packet and an fsync with the proposal of their root.
                 quorum.sendBatches();
@@ -56,10 +57,15 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
 
     @Override
     public <R> void step(
-            Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback) {
+            Key key,
+            Consistency level,
+            long deadlineNanos,
+            UpdateFunction<R> step,
+            WaitRecorder waits,
+            Consumer<CasOutcome<R>> callback) {
         AtomicRequest<R> request = new AtomicRequest.OneKey<>(
-                key, level, clock.monotonicNanos(), deadlineNanos, null, Requester.INTERNAL, step);
-        loopOf(key).run(() -> router.shardOf(key).quorum().submit(request, callback));
+                key, level, clock.monotonicNanos(), deadlineNanos, null, Requester.internal(waits), step);
+        router.shardOf(key).run(waits, () -> router.shardOf(key).quorum().submit(request, callback));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
@@ -93,7 +94,7 @@ final class ShardRouter {
                 throw new IllegalStateException("request cannot be routed to a shard: " + manage);
             case ClientRequest.Transfer transfer ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + transfer);
-            case ClientRequest.GetKeys keys -> keys(keys, callerLoop, reply);
+            case ClientRequest.GetKeys keys -> keys(keys, requester.waits(), callerLoop, reply);
             case ClientRequest.PubSub pubSub ->
                 throw new IllegalStateException("request cannot be routed to a shard: " + pubSub);
             case ClientRequest.GetChanges changes ->
@@ -295,7 +296,8 @@ final class ShardRouter {
     }
 
     /** Lists one page of keys for a client. */
-    private void keys(ClientRequest.GetKeys request, Executor callerLoop, Consumer<ClientReply> reply) {
+    private void keys(
+            ClientRequest.GetKeys request, WaitRecorder waits, Executor callerLoop, Consumer<ClientReply> reply) {
         Ring currentRing = ring.get();
         if (currentRing == null || request.slot() >= Slots.COUNT) {
             Failure failure = currentRing == null
@@ -318,7 +320,8 @@ final class ShardRouter {
                 request.changedSinceMillis(),
                 request.prefix() == null ? null : Glob.prefixPattern(request.prefix()),
                 KeyKind.ENTRY,
-                0);
+                0,
+                waits);
         scanningShard(call.slots()).keys(call, callerLoop, outcome -> {
             ClientReply.Result result = switch (outcome) {
                 case KeysOutcome.ListedKeys page -> {
@@ -348,12 +351,7 @@ final class ShardRouter {
         if (shard.loop().isCurrent()) {
             shard.coordinate(request, sinceNanos, requester, reply);
         } else {
-            shard.loop()
-                    .execute(() -> shard.coordinate(
-                            request,
-                            sinceNanos,
-                            requester,
-                            response -> callerLoop.execute(() -> reply.accept(response))));
+            shard.coordinateFrom(callerLoop, request, sinceNanos, requester, reply);
         }
     }
 

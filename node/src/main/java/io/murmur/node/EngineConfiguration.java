@@ -16,6 +16,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapShares;
 import io.murmur.quorum.common.QuorumSettings;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.storage.StoreSettings;
 import java.time.Duration;
 import java.util.Collections;
@@ -35,8 +36,10 @@ final class EngineConfiguration {
 
     private final NodeConfiguration configuration;
     private final Caches caches;
+    private final SlowLog slowLog;
 
-    private EngineConfiguration(NodeConfiguration configuration, Caches caches) {
+    private EngineConfiguration(NodeConfiguration configuration, Caches caches, SlowLog slowLog) {
+        this.slowLog = slowLog;
         this.configuration = configuration;
         this.caches = caches;
     }
@@ -46,8 +49,9 @@ final class EngineConfiguration {
      *
      * @param generation a number that increases with each start of the node
      */
-    static EngineSettings of(NodeConfiguration configuration, Caches caches, NodeId self, long generation) {
-        EngineConfiguration parts = new EngineConfiguration(configuration, caches);
+    static EngineSettings of(
+            NodeConfiguration configuration, Caches caches, SlowLog slowLog, NodeId self, long generation) {
+        EngineConfiguration parts = new EngineConfiguration(configuration, caches, slowLog);
         Member member = new Member(
                 self,
                 configuration.name(),
@@ -123,7 +127,7 @@ final class EngineConfiguration {
                 configuration.hedgeShare(),
                 defaults.backgroundRepairShare(),
                 configuration.purgeAfter(),
-                configuration.slowRequestThreshold(),
+                slowLog::thresholdNanos,
                 index,
                 configuration.shards());
     }

@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
@@ -29,7 +30,12 @@ record ExternalReceiver(Receiver delegate, Engine engine) implements Receiver {
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+    public void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.GetRing) {
             // Fetch the addresses first, because the reply holds the current time and must not wait.
             engine.queryCluster(ClusterView::externalAddresses)
@@ -37,11 +43,12 @@ record ExternalReceiver(Receiver delegate, Engine engine) implements Receiver {
                             addresses -> delegate.call(
                                     request,
                                     sinceNanos,
+                                    requester,
                                     callerLoop,
                                     response -> reply.accept(translate(response, addresses))),
                             callerLoop);
         } else {
-            delegate.call(request, sinceNanos, callerLoop, reply);
+            delegate.call(request, sinceNanos, requester, callerLoop, reply);
         }
     }
 

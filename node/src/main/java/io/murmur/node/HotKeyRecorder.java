@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
@@ -33,14 +34,24 @@ record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) imple
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+    public void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
         // A pattern switch would cost more than the sketch, and reads are the cheapest requests.
         if (request instanceof ClientRequest.Get get) {
             sketch.onAccess(get.key(), false, sinceNanos);
         } else {
             countKeys(request, sinceNanos);
         }
-        delegate.call(request, sinceNanos, callerLoop, mayConflict(request) ? countingConflict(request, reply) : reply);
+        delegate.call(
+                request,
+                sinceNanos,
+                requester,
+                callerLoop,
+                mayConflict(request) ? countingConflict(request, reply) : reply);
     }
 
     private void countKeys(ClientRequest request, long nowNanos) {

@@ -28,6 +28,7 @@ import io.murmur.node.http.dashboard.DashboardEventsEndpoint;
 import io.murmur.node.http.dashboard.DashboardFiles;
 import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
+import io.murmur.node.http.endpoints.SlowRequestsQuery;
 import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.inspect.HotKeysQuery;
 import io.murmur.node.inspect.QueuesQuery;
@@ -50,6 +51,7 @@ import io.murmur.protocol.wire.WireWriter;
 import io.murmur.redis.RespPort;
 import io.murmur.redis.RespSettings;
 import io.murmur.redis.backend.Backend;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.NodeKeyEvents;
 import io.murmur.redis.server.RespServer;
@@ -139,6 +141,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final PubSubAdapter pubSub;
     private final NodeKeyEvents keyEvents;
     private final ClusterInspector inspector;
+    private final SlowLog slowLog;
     private final Readiness readiness;
     private final ShardLinks shardLinks = new ShardLinks();
     private final List<EventLoop> shardLoops = new ArrayList<>();
@@ -157,6 +160,7 @@ public final class Node implements NodeView, AutoCloseable {
         this.clock = clock;
         this.configuration = configuration;
         this.caches = Caches.of(configuration.caches(), configuration.maxBytes());
+        this.slowLog = new SlowLog(configuration.slowRequestThreshold());
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
@@ -217,10 +221,11 @@ public final class Node implements NodeView, AutoCloseable {
                     audit,
                     requestBytes,
                     clientBuffers(),
-                    descriptors);
+                    descriptors,
+                    slowLog);
             long start = clock.monotonicNanos();
             this.engine = Engine.open(
-                    EngineConfiguration.of(configuration, caches, self, generations.generation()),
+                    EngineConfiguration.of(configuration, caches, slowLog, self, generations.generation()),
                     environment(fatal),
                     EngineTestHooks.NONE,
                     control);
@@ -273,6 +278,7 @@ public final class Node implements NodeView, AutoCloseable {
                             respSettings,
                             redisBackend(),
                             channels,
+                            slowLog,
                             security,
                             audit,
                             requestBytes,
@@ -332,6 +338,12 @@ public final class Node implements NodeView, AutoCloseable {
         inspector.register(new HotKeysQuery(shards(), clock));
         inspector.register(new SpaceQuery(engine, caches));
         inspector.register(new QueuesQuery(engine, server.leaseClients()::claimsByClient));
+        inspector.register(new SlowRequestsQuery(slowLog, engine::ring));
+    }
+
+    @Override
+    public SlowLog slowLog() {
+        return slowLog;
     }
 
     @Override

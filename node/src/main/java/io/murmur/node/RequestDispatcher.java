@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.cluster.Requester;
 import io.murmur.engine.Engine;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Key;
@@ -50,13 +51,18 @@ final class RequestDispatcher implements Receiver {
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Executor callerLoop, Consumer<ClientReply> reply) {
+    public void call(
+            ClientRequest request,
+            long sinceNanos,
+            Requester requester,
+            Executor callerLoop,
+            Consumer<ClientReply> reply) {
         if (request instanceof ClientRequest.Transfer transfer) {
-            new TransferHandler(engine, transfer, callerLoop, reply).start(sinceNanos);
+            new TransferHandler(engine, transfer, requester.waits(), callerLoop, reply).start(sinceNanos);
             return;
         }
         if (!(request instanceof ClientRequest.ManageCache manage)) {
-            engine.callWithWholeStrings(request, sinceNanos, callerLoop, response -> {
+            engine.callWithWholeStrings(request, sinceNanos, requester, callerLoop, response -> {
                 onReply.accept(request, response);
                 reply.accept(response);
             });

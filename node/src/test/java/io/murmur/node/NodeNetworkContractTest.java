@@ -1,6 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.cluster.Network;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
 import io.murmur.fixtures.Await;
@@ -19,6 +20,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.simulation.contract.NetworkContract;
 import io.murmur.storage.file.FileDisk;
@@ -35,6 +37,7 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -112,7 +115,8 @@ class NodeNetworkContractTest extends NetworkContract {
                     AuditLog.withoutOutput(),
                     new ByteBudget(1 << 20, () -> false),
                     new ClientBuffers(1 << 20, System::nanoTime, line -> {}),
-                    DescriptorShares.ofThisProcess(1, 0, 0, () -> 2));
+                    DescriptorShares.ofThisProcess(1, 0, 0, () -> 2),
+                    new SlowLog(Duration.ZERO));
             Handshake.Hello hello =
                     new Handshake.Hello(ClusterVersion.SUPPORTED, configuration.cluster(), id, configuration.name());
             Bootstrap bootstrap = new Bootstrap().channel(Transport.channel());
@@ -189,7 +193,12 @@ class NodeNetworkContractTest extends NetworkContract {
         }
 
         @Override
-        public void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
+        public void call(
+                ClientRequest request,
+                long sinceNanos,
+                Requester requester,
+                Executor home,
+                Consumer<ClientReply> reply) {
             throw new IllegalStateException("there is no client: " + request);
         }
 

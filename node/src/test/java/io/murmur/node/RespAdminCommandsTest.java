@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
+import io.murmur.redis.monitor.SlowLog;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -104,6 +105,27 @@ class RespAdminCommandsTest {
                     assertSameReply(node, reference, line);
                 }
             }
+        }
+    }
+
+    @Test
+    void slowlogHasOneEntryForStreamedReply() throws IOException {
+        SlowLog log = cluster.node("a").slowLog();
+        try (RespClient node = node()) {
+            node.execute(
+                    "EVAL",
+                    "for i = 1, 3000 do redis.call('hset', KEYS[1], i, string.rep('v', 100)) end",
+                    "1",
+                    "large");
+            node.run("CONFIG SET slowlog-log-slower-than 0");
+            assertThat((List<?>) node.call("HGETALL", "large")).hasSize(6000);
+            node.run("CONFIG SET slowlog-log-slower-than -1");
+
+            assertThat(log.latest(100))
+                    .extracting(entry -> entry.request().command())
+                    .containsOnlyOnce("hgetall");
+        } finally {
+            log.clear();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.quorum;
 
 import io.murmur.cluster.Requester;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
@@ -8,6 +9,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.lock.PermitCoordinator;
 import io.murmur.quorum.paxos.CasCoordinator;
@@ -15,6 +17,7 @@ import io.murmur.quorum.read.ReadCoordinator;
 import io.murmur.quorum.write.WriteCoordinator;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Dispatches each key of a client's request to the {@link ReadCoordinator}, the {@link WriteCoordinator} or the {@link
@@ -43,8 +46,10 @@ final class Coordinator {
 
     void coordinate(ClientRequest request, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         long id = request.id();
+        WaitRecorder waits = requester.waits();
         switch (request) {
-            case ClientRequest.Get get -> reads.get(get, get.key(), get.level(), caller(id, get.traced(), reply));
+            case ClientRequest.Get get ->
+                reads.get(get, get.key(), get.level(), caller(id, waits, get.traced(), reply));
             case ClientRequest.Put put ->
                 writes.put(
                         put,
@@ -57,18 +62,18 @@ final class Coordinator {
                         put.level(),
                         put.sloppy(),
                         put.origin(),
-                        caller(id, put.traced(), reply));
+                        caller(id, waits, put.traced(), reply));
             case ClientRequest.Delete delete ->
-                writes.delete(delete, sinceNanos, requester, caller(id, delete.traced(), reply));
-            case ClientRequest.GetAll all -> getAll(all, reply);
+                writes.delete(delete, sinceNanos, requester, caller(id, waits, delete.traced(), reply));
+            case ClientRequest.GetAll all -> getAll(all, waits, reply);
             case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, requester, reply);
             case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, requester, reply);
             case ClientRequest.AtomicUpdate change
             when change.operation() instanceof PermitOperation operation ->
-                permits.coordinate(change, operation, caller(id, change.traced(), reply));
-            case ClientRequest.AtomicUpdate change -> atomics.update(change, caller(id, change.traced(), reply));
-            case ClientRequest.AcquireTag acquire -> tags.acquire(acquire, caller(id, false, reply));
+                permits.coordinate(change, operation, caller(id, waits, change.traced(), reply));
+            case ClientRequest.AtomicUpdate change -> atomics.update(change, caller(id, waits, change.traced(), reply));
+            case ClientRequest.AcquireTag acquire -> tags.acquire(acquire, caller(id, waits, false, reply));
             case ClientRequest.Clear clear ->
                 writes.clear(
                         clear,
@@ -104,9 +109,9 @@ final class Coordinator {
         }
     }
 
-    private void getAll(ClientRequest.GetAll all, Consumer<ClientReply> reply) {
+    private void getAll(ClientRequest.GetAll all, WaitRecorder waits, Consumer<ClientReply> reply) {
         List<Key> keys = all.keys();
-        MultiKeyReply batch = multiKeyReply(all.id(), keys.size(), reply);
+        MultiKeyReply batch = multiKeyReply(all.id(), keys.size(), waits, reply);
         context.environment().storage().prefetch(keys);
         for (int i = 0; i < keys.size(); i++) {
             reads.get(all, keys.get(i), all.level(), batch.entry(i));
@@ -115,7 +120,7 @@ final class Coordinator {
 
     private void putAll(ClientRequest.PutAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         List<ClientRequest.PutEntry> entries = all.entries();
-        MultiKeyReply batch = multiKeyReply(all.id(), entries.size(), reply);
+        MultiKeyReply batch = multiKeyReply(all.id(), entries.size(), requester.waits(), reply);
         for (int i = 0; i < entries.size(); i++) {
             ClientRequest.PutEntry entry = entries.get(i);
             writes.put(
@@ -134,7 +139,7 @@ final class Coordinator {
     }
 
     private void bulkPut(ClientRequest.BulkPut all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
-        MultiKeyReply batch = multiKeyReply(all.id(), all.entries().size(), reply);
+        MultiKeyReply batch = multiKeyReply(all.id(), all.entries().size(), requester.waits(), reply);
         for (int i = 0; i < all.entries().size(); i++) {
             writes.put(all, all.entries().get(i), sinceNanos, requester, batch.entry(i));
         }
@@ -142,28 +147,35 @@ final class Coordinator {
 
     private void deleteAll(
             ClientRequest.DeleteAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
-        MultiKeyReply batch = multiKeyReply(all.id(), all.keys().size(), reply);
+        MultiKeyReply batch = multiKeyReply(all.id(), all.keys().size(), requester.waits(), reply);
         for (int i = 0; i < all.keys().size(); i++) {
             writes.delete(all.single(i), sinceNanos, requester, batch.entry(i));
         }
     }
 
     /** Returns the callback that turns the result of a single-key request into its reply. */
-    private Caller caller(long id, boolean traced, Consumer<ClientReply> reply) {
-        return (result, recorder) -> {
-            context.slowCalls().addIfSlow(recorder);
-            Trace trace = traced && recorder != null ? recorder.snapshot() : null;
-            reply.accept(new ClientReply.One(
-                    id, context.environment().ring().current().epoch(), result, trace));
+    private Caller caller(long id, WaitRecorder waits, boolean traced, Consumer<ClientReply> reply) {
+        return new Caller() {
+            @Override
+            public void complete(ClientReply.Result result, @Nullable TraceRecorder recorder) {
+                Trace trace = traced && recorder != null ? recorder.snapshot() : null;
+                reply.accept(new ClientReply.One(
+                        id, context.environment().ring().current().epoch(), result, trace));
+            }
+
+            @Override
+            public WaitRecorder waits() {
+                return waits;
+            }
         };
     }
 
-    private MultiKeyReply multiKeyReply(long id, int size, Consumer<ClientReply> reply) {
-        return new MultiKeyReply(size, context.settings().maxReplyBytes(), (results, slowest) -> {
-            // Record only the slowest key, or one large request would fill the slow request log.
-            context.slowCalls().addIfSlow(slowest);
-            reply.accept(new ClientReply.Many(
-                    id, context.environment().ring().current().epoch(), results));
-        });
+    private MultiKeyReply multiKeyReply(long id, int size, WaitRecorder waits, Consumer<ClientReply> reply) {
+        return new MultiKeyReply(
+                size,
+                context.settings().maxReplyBytes(),
+                waits,
+                results -> reply.accept(new ClientReply.Many(
+                        id, context.environment().ring().current().epoch(), results)));
     }
 }

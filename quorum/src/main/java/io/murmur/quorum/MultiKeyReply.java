@@ -1,23 +1,21 @@
 package io.murmur.quorum;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Invariants;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
-import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /** Collects the per-key results of a multi-key request, in request order. */
 final class MultiKeyReply {
 
     private final Result[] results;
-    private final BiConsumer<List<Result>, @Nullable TraceRecorder> callback;
-
-    private @Nullable TraceRecorder slowest;
+    private final WaitRecorder waits;
+    private final Consumer<List<Result>> callback;
     private long bytesLeft;
     private int pendingResults;
 
@@ -25,9 +23,10 @@ final class MultiKeyReply {
      * Creates a collector for {@code size} results. Runs the callback immediately if {@code size} is 0.
      *
      * @param maxBytes the maximum total size of the values; keys beyond this limit fail
-     * @param callback receives all results and the trace of the slowest key
+     *
      */
-    MultiKeyReply(int size, long maxBytes, BiConsumer<List<Result>, @Nullable TraceRecorder> callback) {
+    MultiKeyReply(int size, long maxBytes, WaitRecorder waits, Consumer<List<Result>> callback) {
+        this.waits = waits;
         this.results = new Result[size];
         this.bytesLeft = maxBytes;
         this.callback = callback;
@@ -39,16 +38,13 @@ final class MultiKeyReply {
 
     /** Returns the callback for the result of the key at {@code index}. */
     Caller entry(int index) {
-        return (result, trace) -> {
-            if (trace != null && (slowest == null || trace.elapsedNanos() > slowest.elapsedNanos())) {
-                slowest = trace;
-            }
+        return Caller.of(waits, (result, trace) -> {
             Invariants.check(results[index] == null, "a key of a request completed twice");
             results[index] = enforceSizeLimit(result);
             if (--pendingResults == 0) {
                 complete();
             }
-        };
+        });
     }
 
     private Result enforceSizeLimit(Result result) {
@@ -62,6 +58,6 @@ final class MultiKeyReply {
     }
 
     private void complete() {
-        callback.accept(Arrays.asList(results), slowest);
+        callback.accept(Arrays.asList(results));
     }
 }

@@ -12,6 +12,8 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.sketch.HotKeySketch;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Counters;
@@ -33,7 +35,6 @@ import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.RequestRouter;
-import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
@@ -196,10 +197,12 @@ public final class QuorumShard {
      */
     public void coordinate(ClientRequest request, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> coordinate(request, sinceNanos, requester, reply));
+            delay(requester.waits(), () -> coordinate(request, sinceNanos, requester, reply));
         } else if (context.admission().mustWait(requester)) {
-            context.admission()
-                    .add(onEnd -> coordinator.coordinate(request, sinceNanos, requester, runFirst(onEnd, reply)));
+            enqueue(
+                    context.admission(),
+                    requester.waits(),
+                    onEnd -> coordinator.coordinate(request, sinceNanos, requester, runFirst(onEnd, reply)));
         } else {
             coordinator.coordinate(request, sinceNanos, requester, reply);
         }
@@ -224,9 +227,9 @@ public final class QuorumShard {
         AdmissionQueue admission =
                 request instanceof AtomicRequest.Transaction<R> ? context.transactionAdmission() : context.admission();
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> run(request, callback));
+            delay(request.requester().waits(), () -> run(request, callback));
         } else if (admission.mustWait(request.requester())) {
-            admission.add(onEnd -> start(request, runFirst(onEnd, callback)));
+            enqueue(admission, request.requester().waits(), onEnd -> start(request, runFirst(onEnd, callback)));
         } else {
             start(request, callback);
         }
@@ -240,6 +243,18 @@ public final class QuorumShard {
     /** Returns the services that this shard's coordinators share, for tests. */
     public CallContext context() {
         return context;
+    }
+
+    private void delay(WaitRecorder waits, Runnable request) {
+        clockGate.delay(waits.afterWait(WaitCause.QUEUE, context::now, request));
+    }
+
+    private void enqueue(AdmissionQueue admission, WaitRecorder waits, Consumer<Runnable> start) {
+        long queuedNanos = context.now();
+        admission.add(onEnd -> {
+            waits.addWait(WaitCause.QUEUE, queuedNanos, context.now());
+            start.accept(onEnd);
+        });
     }
 
     private static <T> Consumer<T> runFirst(Runnable task, Consumer<T> callback) {
@@ -279,7 +294,7 @@ public final class QuorumShard {
     /** Lists one page of a cache's keys. Calls {@code callback} exactly once, possibly before returning. */
     public void keys(KeysCall call, Consumer<KeysOutcome> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> keys(call, callback));
+            delay(call.waits(), () -> keys(call, callback));
             return;
         }
         Failure rejection = clockGate.readRejection();
@@ -293,7 +308,7 @@ public final class QuorumShard {
     /** Counts a cache's keys. Calls {@code callback} exactly once, possibly before returning. */
     public void countKeys(CountCall call, Consumer<CountOutcome> callback) {
         if (clockGate.mustDelay()) {
-            clockGate.delay(() -> countKeys(call, callback));
+            delay(call.waits(), () -> countKeys(call, callback));
             return;
         }
         Failure rejection = clockGate.readRejection();
@@ -365,16 +380,6 @@ public final class QuorumShard {
         writes.detachBatchedWrites();
         return PendingOperation.inFlightTraces(
                 environment.calls(), environment.clock().monotonicNanos(), limit);
-    }
-
-    /**
-     * Returns the traces of up to 100 recent requests that took at least {@link QuorumSettings#slowThreshold}, newest
-     * first.
-     */
-    public List<Trace> slowTraces() {
-        return context.slowCalls().latestFirst().stream()
-                .map(TraceRecorder::snapshot)
-                .toList();
     }
 
     /** Returns the sketch of this shard's event loop. The shard adds conflicts, and connections add accesses. */

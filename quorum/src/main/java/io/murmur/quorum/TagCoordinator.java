@@ -57,27 +57,35 @@ final class TagCoordinator {
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
         Consistency level = request.level() == null ? cache.writeLevel() : request.level();
         boolean isRegional = plan.staysInRegion(level);
-        reads.get(request, key, isRegional ? Consistency.LOCAL_QUORUM : Consistency.QUORUM, (result, trace) -> {
-            if (!(result instanceof ClientReply.Value found)) {
-                caller.complete(result, trace);
-            } else if (found.cell() != null && found.cell().expiresAtMillis() >= minExpiry) {
-                caller.complete(new ClientReply.Changed(true, found.cell().value(), found.seen()), trace);
-            } else {
-                boolean isLocal = isRegional
-                        && (found.cell() == null || !context.plans().isAvailable(plan, Consistency.EACH_QUORUM));
-                Cell.Live discarded = isLocal ? found.cell() : null;
-                atomics.<TypedValue>update(
-                        key,
-                        isLocal ? Consistency.LOCAL_SERIAL : context.plans().rewriteLevel(plan),
-                        context.now(),
-                        request.deadlineNanos(),
-                        (record, now) ->
-                                createOrExtend(isSameGeneration(record, discarded) ? null : record, minExpiry, now),
-                        null,
-                        Requester.INTERNAL,
-                        outcome -> caller.complete(result(outcome), null));
-            }
-        });
+        reads.get(
+                request,
+                key,
+                isRegional ? Consistency.LOCAL_QUORUM : Consistency.QUORUM,
+                Caller.of(caller.waits(), (result, trace) -> {
+                    if (!(result instanceof ClientReply.Value found)) {
+                        caller.complete(result, trace);
+                    } else if (found.cell() != null && found.cell().expiresAtMillis() >= minExpiry) {
+                        caller.complete(
+                                new ClientReply.Changed(true, found.cell().value(), found.seen()), trace);
+                    } else {
+                        boolean isLocal = isRegional
+                                && (found.cell() == null
+                                        || !context.plans().isAvailable(plan, Consistency.EACH_QUORUM));
+                        Cell.Live discarded = isLocal ? found.cell() : null;
+                        atomics.<TypedValue>update(
+                                key,
+                                isLocal
+                                        ? Consistency.LOCAL_SERIAL
+                                        : context.plans().rewriteLevel(plan),
+                                context.now(),
+                                request.deadlineNanos(),
+                                (record, now) -> createOrExtend(
+                                        isSameGeneration(record, discarded) ? null : record, minExpiry, now),
+                                null,
+                                Requester.internal(caller.waits()),
+                                outcome -> caller.complete(result(outcome), null));
+                    }
+                }));
     }
 
     private static boolean isSameGeneration(Cell.@Nullable Live one, Cell.@Nullable Live other) {

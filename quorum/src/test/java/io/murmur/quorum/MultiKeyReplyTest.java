@@ -3,6 +3,7 @@ package io.murmur.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.InvariantError;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -15,7 +16,7 @@ class MultiKeyReplyTest {
     @Test
     void secondResultOfKeyFailsCheckInsteadOfCompletingTheRequest() {
         List<Result> results = new ArrayList<>();
-        var first = new MultiKeyReply(2, 100, (all, trace) -> results.addAll(all)).entry(0);
+        var first = new MultiKeyReply(2, 100, WaitRecorder.NONE, results::addAll).entry(0);
         first.complete(Failed.REPLY_FULL, null);
 
         assertThatThrownBy(() -> first.complete(Failed.REPLY_FULL, null)).isInstanceOf(InvariantError.class);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
@@ -13,6 +14,7 @@ import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
@@ -41,9 +43,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -261,6 +265,7 @@ public class ShardTestBench {
     private final ManualShardTime time = new ManualShardTime();
     private final Clock clock = time.clock(0);
     private long lastRequestId;
+    private RequestTimer timer = new RequestTimer(0);
 
     /** Creates a fixture with three replicas in one region. */
     public ShardTestBench() {
@@ -374,14 +379,21 @@ public class ShardTestBench {
 
     /** Submits a client request. A write also ends the event-loop iteration, so its batch is sent immediately. */
     public void submit(ClientRequest request) {
+
         if (request instanceof ClientRequest.Put
                 || request instanceof ClientRequest.PutAll
                 || request instanceof ClientRequest.Delete
                 || request instanceof ClientRequest.AtomicUpdate) {
-            time.runIteration(() -> shard.coordinate(request, replies::add));
+            time.runIteration(() -> coordinate(request));
         } else {
-            shard.coordinate(request, replies::add);
+            coordinate(request);
         }
+    }
+
+    /** Starts a request with a new {@link #timer}, without ending the event-loop iteration. */
+    public void coordinate(ClientRequest request) {
+        timer = new RequestTimer(nanos());
+        shard.coordinate(request, nanos(), Requester.unknown(timer), replies::add);
     }
 
     public void put(String value, @Nullable Consistency level) {
@@ -504,6 +516,16 @@ public class ShardTestBench {
         ring = Layouts.atEpoch(ring.epoch() + 1, next);
     }
 
+    /** Returns the timer of the last submitted request. */
+    public RequestTimer timer() {
+        return timer;
+    }
+
+    /** Returns the trace that the last submitted request has reported for the slow log. */
+    public Trace slowTrace() {
+        return Objects.requireNonNull(timer.times(0).trace(), "the request was not slow");
+    }
+
     /** Returns the trace of the last reply, or null. */
     public @Nullable Trace trace() {
         assertThat(replies).isNotEmpty();
@@ -534,19 +556,19 @@ public class ShardTestBench {
     }
 
     public static QuorumSettings withHedgeShare(QuorumSettings settings, double share) {
-        return changed(settings, share, settings.backgroundRepairShare(), settings.slowThreshold());
+        return changed(settings, share, settings.backgroundRepairShare(), settings.slowThresholdNanos());
     }
 
     public static QuorumSettings withBackgroundRepairShare(QuorumSettings settings, double share) {
-        return changed(settings, settings.hedgeShare(), share, settings.slowThreshold());
+        return changed(settings, settings.hedgeShare(), share, settings.slowThresholdNanos());
     }
 
     public static QuorumSettings withSlowThreshold(QuorumSettings settings, Duration threshold) {
-        return changed(settings, settings.hedgeShare(), settings.backgroundRepairShare(), threshold);
+        return changed(settings, settings.hedgeShare(), settings.backgroundRepairShare(), threshold::toNanos);
     }
 
     private static QuorumSettings changed(
-            QuorumSettings settings, double hedgeShare, double backgroundRepairShare, Duration slowThreshold) {
+            QuorumSettings settings, double hedgeShare, double backgroundRepairShare, LongSupplier slowThresholdNanos) {
         return new QuorumSettings(
                 settings.caches(),
                 settings.limits(),
@@ -558,7 +580,7 @@ public class ShardTestBench {
                 hedgeShare,
                 backgroundRepairShare,
                 settings.minPurgeAge(),
-                slowThreshold,
+                slowThresholdNanos,
                 settings.shard(),
                 settings.shards());
     }
@@ -576,7 +598,7 @@ public class ShardTestBench {
                 settings.hedgeShare(),
                 settings.backgroundRepairShare(),
                 settings.minPurgeAge(),
-                settings.slowThreshold(),
+                settings.slowThresholdNanos(),
                 settings.shard(),
                 settings.shards());
     }

@@ -78,7 +78,10 @@ record TopReport(JsonNode answers) {
                         new Column("prefix", line -> name(line, "prefix"))));
         section(
                 lines,
-                "SLOW REQUESTS: at least " + slow.path("thresholdMillis").asLong() + " ms, latest first; times in ms",
+                slow.has("thresholdMillis")
+                        ? "SLOW REQUESTS: at least "
+                                + slow.path("thresholdMillis").asLong() + " ms, latest first; times in ms"
+                        : "SLOW REQUESTS",
                 table(
                         slow.path("latestFirst"),
                         rows,

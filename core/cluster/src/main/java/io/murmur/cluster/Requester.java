@@ -1,8 +1,11 @@
 package io.murmur.cluster;
 
+import io.murmur.cluster.timing.WaitRecorder;
+
 /**
- * Reports whether the client of a request still waits for the reply. A change without an idempotency key may start late
- * only then, because a client that has given up may have written newer data through another node. Thread-safe.
+ * Represents the client of a request: reports whether it still waits for the reply, and records the request's waits. A
+ * change without an idempotency key may start late only while the client waits, because a client that has given up may
+ * have written newer data through another node. Thread-safe.
  */
 @FunctionalInterface
 public interface Requester {
@@ -14,11 +17,50 @@ public interface Requester {
     long MIN_CLIENT_TIMEOUT_NANOS = 1_500_000_000L;
 
     /** A client that cannot be observed, or that retries with an idempotency key. */
-    Requester UNKNOWN = () -> false;
+    Requester UNKNOWN = unknown(WaitRecorder.NONE);
 
     /** The node itself, for a step that no client can repeat, such as storing a page. */
-    Requester INTERNAL = () -> true;
+    Requester INTERNAL = internal(WaitRecorder.NONE);
 
     /** Returns whether the client is known to be waiting. May make a system call, so call it only for slow requests. */
     boolean isClientWaiting();
+
+    /** Returns whether the request waits for admission while the node is busy, instead of starting or failing at once. */
+    default boolean mayBeQueued() {
+        return true;
+    }
+
+    /** Returns the recorder of the request's waits. */
+    default WaitRecorder waits() {
+        return WaitRecorder.NONE;
+    }
+
+    /** Like {@link #UNKNOWN}, for a request whose waits are recorded. */
+    static Requester unknown(WaitRecorder waits) {
+        return unqueued(false, waits);
+    }
+
+    /** Like {@link #INTERNAL}, for a step of a request whose waits are recorded. */
+    static Requester internal(WaitRecorder waits) {
+        return unqueued(true, waits);
+    }
+
+    private static Requester unqueued(boolean isClientWaiting, WaitRecorder waits) {
+        return new Requester() {
+            @Override
+            public boolean isClientWaiting() {
+                return isClientWaiting;
+            }
+
+            @Override
+            public boolean mayBeQueued() {
+                return false;
+            }
+
+            @Override
+            public WaitRecorder waits() {
+                return waits;
+            }
+        };
+    }
 }

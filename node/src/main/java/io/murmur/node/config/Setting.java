@@ -180,7 +180,7 @@ public enum Setting {
     SLOW_REQUEST_THRESHOLD(
             "slow-request-threshold",
             "50ms",
-            "latency at which a request counts as slow; /requests/slow lists the last 100; 0ms includes all requests"),
+            "duration from which a request enters the slow log (/requests/slow and SLOWLOG); 0ms logs all requests"),
     STREAMING_RATE(
             "streaming-rate",
             "24MiB",

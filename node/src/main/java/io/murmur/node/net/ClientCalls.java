@@ -1,5 +1,9 @@
 package io.murmur.node.net;
 
+import io.murmur.cluster.Requester;
+import io.murmur.cluster.timing.RequestTimer;
+import io.murmur.cluster.timing.RequestTimes;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.PagedStringReplies;
 import io.murmur.engine.Receiver;
 import io.murmur.model.TypedValue;
@@ -8,6 +12,8 @@ import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.redis.monitor.SlowLog;
+import io.murmur.redis.monitor.SlowRequest;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
 import io.murmur.transport.ClientBuffers;
@@ -43,11 +49,19 @@ final class ClientCalls {
     private final LeaseClients leases;
     private final String description;
     private final ClientAudit audit;
+    private final SlowLog slowLog;
+    private final String clientName;
     /** Consecutive reads, buffered so that their cells can be prefetched into the CPU cache together. */
     private final List<ClientRequest.Get> readBatch = new ArrayList<>(MAX_READ_BATCH);
 
     /** Memory reserved for the large request that is being received. */
     private long reservedBytes;
+
+    /** When the large request that is being received began to wait for memory, or null if it is not waiting. */
+    private @Nullable Long memorySinceNanos;
+
+    /** How long that request has waited for memory. */
+    private long memoryWaitNanos;
 
     private int inFlight;
     private long inFlightBytes;
@@ -59,6 +73,7 @@ final class ClientCalls {
             Outbox outbox,
             int protocol,
             String description,
+            String clientName,
             Function<ClientBuffers.Account, TopicConnection> topics) {
         this.receiver = receiver;
         this.channel = channel;
@@ -67,6 +82,8 @@ final class ClientCalls {
         this.description = description;
         this.leases = server.leaseClients();
         this.audit = new ClientAudit(server.audit(), Addresses.host(channel));
+        this.clientName = clientName;
+        this.slowLog = server.slowLog();
         this.memory = server.memoryShare(channel.eventLoop(), new MemoryListener());
         this.topics = topics.apply(server.buffers().register(channel, this::bufferedBytes));
     }
@@ -113,6 +130,12 @@ final class ClientCalls {
     boolean tryReserve(int bytes) {
         boolean isReserved = memory.tryReserve(bytes);
         reservedBytes = isReserved ? bytes : 0;
+        if (isReserved) {
+            memoryWaitNanos = memorySinceNanos == null ? 0 : System.nanoTime() - memorySinceNanos;
+            memorySinceNanos = null;
+        } else if (memorySinceNanos == null) {
+            memorySinceNanos = System.nanoTime();
+        }
         updateAutoRead();
         return isReserved;
     }
@@ -172,16 +195,17 @@ final class ClientCalls {
             return;
         }
         switch (Authorization.of(request, user)) {
-            case Authorization.Allowed ignored -> dispatch(request, arrivalNanos, bytes, audit.recorder(request, user));
+            case Authorization.Allowed ignored ->
+                dispatch(request, user, arrivalNanos, bytes, audit.recorder(request, user));
             case Authorization.PartlyAllowed partial -> {
                 audit.recordDenial(request, user, partial.denials());
-                dispatch(partial.request(), arrivalNanos, bytes, partial::mergeReply);
+                dispatch(partial.request(), user, arrivalNanos, bytes, partial::mergeReply);
             }
             case Authorization.Filtered filtered -> {
                 audit.recordDenial(request, user, filtered.denials());
-                dispatch(filtered.request(), arrivalNanos, bytes, filtered::filterReply);
+                dispatch(filtered.request(), user, arrivalNanos, bytes, filtered::filterReply);
             }
-            case Authorization.FilteredListing listing -> list(listing, listing.request(), arrivalNanos, bytes);
+            case Authorization.FilteredListing listing -> list(listing, listing.request(), user, arrivalNanos, bytes);
             case Authorization.Denied denied -> {
                 memory.release(bytes);
                 audit.recordDenial(request, user, denied.reply());
@@ -192,13 +216,17 @@ final class ClientCalls {
 
     /** Lists pages until one has a position that the user may see. The request's deadline limits their number. */
     private void list(
-            Authorization.FilteredListing listing, ClientRequest.GetKeys page, long arrivalNanos, long bytes) {
-        dispatch(page, arrivalNanos, bytes, response -> {
+            Authorization.FilteredListing listing,
+            ClientRequest.GetKeys page,
+            @Nullable User user,
+            long arrivalNanos,
+            long bytes) {
+        dispatch(page, user, arrivalNanos, bytes, response -> {
             ClientRequest.GetKeys next = listing.readable().continuation(page, response);
             if (next == null || !channel.isActive()) {
                 return listing.filterReply(response);
             }
-            list(listing, next, System.nanoTime(), 0);
+            list(listing, next, user, System.nanoTime(), 0);
             return null;
         });
     }
@@ -211,25 +239,83 @@ final class ClientCalls {
      */
     private void dispatch(
             ClientRequest request,
+            @Nullable User user,
             long arrivalNanos,
             long bytes,
             Function<ClientReply, @Nullable ClientReply> toFinalReply) {
         inFlight++;
         inFlightBytes += bytes;
-        Consumer<ClientReply> onReply = response -> {
+        Call call = new Call(request, user, arrivalNanos, bytes, toFinalReply);
+        if (request instanceof ClientRequest.PubSub pubSub) {
+            topics.call(pubSub, call);
+        } else {
+            receiver.call(request, arrivalNanos, call, channel.eventLoop(), call);
+        }
+    }
+
+    /** A request in flight. Its client retries with an idempotency key, and is treated like {@link Requester#UNKNOWN}. */
+    private final class Call extends RequestTimer implements Requester, Consumer<ClientReply> {
+        private final ClientRequest request;
+        private final @Nullable User user;
+        private final long arrivalNanos;
+        private final long bytes;
+        private final long queuedNanos;
+        private final Function<ClientReply, @Nullable ClientReply> toFinalReply;
+
+        Call(
+                ClientRequest request,
+                @Nullable User user,
+                long arrivalNanos,
+                long bytes,
+                Function<ClientReply, @Nullable ClientReply> toFinalReply) {
+            super(arrivalNanos);
+            this.request = request;
+            this.user = user;
+            this.arrivalNanos = arrivalNanos;
+            this.bytes = bytes;
+            this.queuedNanos = bytes > 0 ? memoryWaitNanos : 0;
+            this.toFinalReply = toFinalReply;
+        }
+
+        @Override
+        public boolean isClientWaiting() {
+            return false;
+        }
+
+        @Override
+        public boolean mayBeQueued() {
+            return false;
+        }
+
+        @Override
+        public WaitRecorder waits() {
+            return this;
+        }
+
+        @Override
+        public void accept(ClientReply response) {
             inFlight--;
             inFlightBytes -= bytes;
-            memory.releaseCompleted(bytes, System.nanoTime() - arrivalNanos);
+
             leases.onReply(request, response, description);
+            long elapsedNanos = System.nanoTime() - arrivalNanos;
+            memory.releaseCompleted(bytes, elapsedNanos);
             ClientReply finalReply = toFinalReply.apply(response);
-            if (finalReply != null) {
-                reply(finalReply);
+            if (finalReply == null) {
+                return;
             }
-        };
-        if (request instanceof ClientRequest.PubSub pubSub) {
-            topics.call(pubSub, onReply);
-        } else {
-            receiver.call(request, arrivalNanos, channel.eventLoop(), onReply);
+            if (slowLog.isSlow(queuedNanos + elapsedNanos) && !JavaRequests.isLongPoll(request)) {
+                logIfSlow(times(elapsedNanos).afterQueueing(queuedNanos));
+            }
+            reply(finalReply);
+        }
+
+        private void logIfSlow(RequestTimes times) {
+            if (slowLog.isSlow(times.nanos())) {
+                SlowRequest.Client client = new SlowRequest.Client(
+                        Addresses.text(channel.remoteAddress()), user == null ? null : user.name(), clientName);
+                slowLog.add(JavaRequests.describe(request, client), times);
+            }
         }
     }
 

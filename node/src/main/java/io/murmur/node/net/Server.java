@@ -14,6 +14,7 @@ import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.ServerBootstraps;
@@ -80,6 +81,7 @@ public final class Server implements PeerLinks.InboundConnections {
     private final IdentityCheck identityCheck;
     private final @Nullable Security security;
     private final AuditLog audit;
+    private final SlowLog slowLog;
     private final ByteBudget requestBytes;
     private final ClientBuffers buffers;
     private final DescriptorShares descriptors;
@@ -124,7 +126,9 @@ public final class Server implements PeerLinks.InboundConnections {
             AuditLog audit,
             ByteBudget requestBytes,
             ClientBuffers buffers,
-            DescriptorShares descriptors) {
+            DescriptorShares descriptors,
+            SlowLog slowLog) {
+        this.slowLog = slowLog;
         this.configuration = configuration;
         this.self = self;
         this.clock = clock;
@@ -187,6 +191,10 @@ public final class Server implements PeerLinks.InboundConnections {
                     + key + "'");
         }
         return bound.channel();
+    }
+
+    SlowLog slowLog() {
+        return slowLog;
     }
 
     Outbox outbox(Channel channel) {

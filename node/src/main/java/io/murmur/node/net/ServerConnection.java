@@ -337,6 +337,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                     Objects.requireNonNull(outbox),
                     welcome.protocol(),
                     describeClient(ctx.channel()),
+                    name,
                     account -> topics.apply(
                             new TopicConnection.Client(ctx.channel().eventLoop(), account, () -> user)));
             calls = clientCalls;

@@ -4,6 +4,7 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.engine.Engine;
@@ -69,8 +70,8 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public AtomicExecutor newOperation(Executor callerLoop) {
-        return engine.pages().newOperation(callerLoop);
+    public AtomicExecutor newOperation(Executor callerLoop, WaitRecorder waits) {
+        return engine.pages().newOperation(callerLoop, waits);
     }
 
     @Override
@@ -90,7 +91,8 @@ public final class DataAdapter implements DataBackend {
                 0,
                 query.pattern(),
                 query.kind(),
-                0);
+                0,
+                query.waits());
         engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case KeysOutcome.ListedKeys page -> onPage.accept(new KeyPage(page.live(), page.rest(), page.last()));
@@ -102,7 +104,8 @@ public final class DataAdapter implements DataBackend {
     @Override
     public void countKeys(
             CountQuery query, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure) {
-        CountCall call = new CountCall(query.cache(), query.slots(), query.level(), query.deadlineNanos());
+        CountCall call =
+                new CountCall(query.cache(), query.slots(), query.level(), query.deadlineNanos(), query.waits());
         engine.countKeys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case CountOutcome.Counted counted ->

@@ -38,8 +38,7 @@ public record NodeInfoAdapter(
                 configuration.shards(),
                 configuration.limits(),
                 configuration.readTimeout(),
-                configuration.writeTimeout(),
-                configuration.slowRequestThreshold());
+                configuration.writeTimeout());
     }
 
     @Override

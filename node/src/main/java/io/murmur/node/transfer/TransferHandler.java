@@ -3,6 +3,7 @@ package io.murmur.node.transfer;
 import com.google.common.base.Preconditions;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.DamagedCollectionException;
@@ -44,8 +45,12 @@ public final class TransferHandler {
     private final Consumer<ClientReply> callback;
 
     public TransferHandler(
-            Engine engine, ClientRequest.Transfer request, Executor loop, Consumer<ClientReply> callback) {
-        this.operation = engine.pages().newOperation(loop);
+            Engine engine,
+            ClientRequest.Transfer request,
+            WaitRecorder waits,
+            Executor loop,
+            Consumer<ClientReply> callback) {
+        this.operation = engine.pages().newOperation(loop, waits);
         this.request = request;
         this.callback = callback;
     }

@@ -2,6 +2,7 @@ package io.murmur.node.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.engine.Receiver;
 import io.murmur.model.Cell;
@@ -47,7 +48,8 @@ class PeerReadsTest implements Receiver {
     }
 
     @Override
-    public void call(ClientRequest request, long sinceNanos, Executor home, Consumer<ClientReply> reply) {
+    public void call(
+            ClientRequest request, long sinceNanos, Requester requester, Executor home, Consumer<ClientReply> reply) {
         throw new AssertionError(request);
     }
 }

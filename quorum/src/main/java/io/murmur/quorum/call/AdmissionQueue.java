@@ -83,9 +83,7 @@ public final class AdmissionQueue {
 
     /** Returns whether a new request must be {@linkplain #add queued}. */
     public boolean mustWait(Requester requester) {
-        return (!waiting.isEmpty() || inFlight.getAsInt() >= limit)
-                && !requester.equals(Requester.UNKNOWN)
-                && !requester.equals(Requester.INTERNAL);
+        return (!waiting.isEmpty() || inFlight.getAsInt() >= limit) && requester.mayBeQueued();
     }
 
     /** Returns the number of queued requests. */

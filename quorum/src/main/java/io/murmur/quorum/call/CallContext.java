@@ -41,7 +41,7 @@ public final class CallContext {
     private final CallLimits limits;
     private final AdmissionQueue admission;
     private final AdmissionQueue transactionAdmission;
-    private final SlowCalls slowCalls;
+
     private final TagValidator tags;
     private final HotKeySketch hotKeys;
     private final LateAcknowledgements lateAcknowledgements;
@@ -75,7 +75,7 @@ public final class CallContext {
         this.limits = new CallLimits(settings, counters);
         this.hotKeys = new HotKeySketch(environment.clock().monotonicNanos());
         this.tags = new TagValidator(environment, router);
-        this.slowCalls = new SlowCalls(settings.slowThreshold().toNanos());
+
         this.admission = newAdmissionQueue(16, () -> pendingCalls - pendingTransactions);
         // A transaction costs several times as much, and renews its locks for as long as it is in flight.
         this.transactionAdmission = newAdmissionQueue(128, () -> pendingTransactions);
@@ -154,8 +154,9 @@ public final class CallContext {
         return tags;
     }
 
-    public SlowCalls slowCalls() {
-        return slowCalls;
+    /** Returns whether an operation of this duration must report its trace for the slow log. */
+    public boolean isSlow(long elapsedNanos) {
+        return elapsedNanos >= settings.slowThresholdNanos().getAsLong();
     }
 
     public LateAcknowledgements lateAcknowledgements() {
@@ -194,7 +195,7 @@ public final class CallContext {
 
     /** Returns whether a request must be traced from its start, which keeps it out of batches. */
     public boolean needsTrace(ClientRequest request) {
-        return slowCalls.isSlow(0)
+        return isSlow(0)
                 || (request instanceof ClientRequest.Get get && get.traced())
                 || (request instanceof ClientRequest.Put put && put.traced())
                 || (request instanceof ClientRequest.Delete delete && delete.traced());
@@ -256,13 +257,5 @@ public final class CallContext {
         pendingTransactions--;
         requestEnded();
         transactionAdmission.onRequestEnded();
-    }
-
-    /** Decrements the count of requests in flight for a traced request, and updates the slow request counter. */
-    void requestEnded(TraceRecorder call) {
-        requestEnded();
-        if (slowCalls.isSlow(call.elapsedNanos())) {
-            counters.increment(QuorumCounter.SLOW_CALLS);
-        }
     }
 }

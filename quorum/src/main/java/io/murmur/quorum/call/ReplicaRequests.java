@@ -1,6 +1,7 @@
 package io.murmur.quorum.call;
 
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
@@ -37,6 +38,7 @@ public final class ReplicaRequests {
         NodeId target = plan.node(index);
         trace.recordRequest(target, request, reason);
         if (index == plan.self()) {
+            trace.startLocalWait(replica.isBlockedByLock(request) ? WaitCause.CONFLICT : WaitCause.DISK);
             replica.handle(target, request, reply -> environment.calls().receive(environment.self(), reply));
         } else {
             environment.network().send(target, request);

@@ -2,6 +2,8 @@ package io.murmur.quorum.call;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
@@ -27,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +39,11 @@ import org.jspecify.annotations.Nullable;
  * <p>An operation is known to be slow only afterwards, so steps are always recorded, cheaply: three ints and a node id
  * in two small arrays. Readable records are built only by {@link #snapshot()}.
  *
- * <p>A recorder outlives its operation, for late replies and in {@link SlowCalls}. It therefore holds no values, and
- * drops the callback on completion.
+ * <p>Each reply also ends a wait, which is reported to the request's {@link WaitRecorder}. An attempt that a conflict has
+ * caused counts as a conflict. Otherwise the cause is the local replica until it has replied, and then the others.
+ *
+ * <p>A recorder outlives its operation, for late replies. It therefore holds no values, and drops the callback on
+ * completion.
  */
 public final class TraceRecorder {
 
@@ -57,6 +63,26 @@ public final class TraceRecorder {
          */
         default void reject(Key key, @Nullable Failure rejection) {
             complete(new Failed(rejection == null ? QuorumFailures.unknownCache(key.cache()) : rejection), null);
+        }
+
+        /** Returns the recorder of the request's waits. */
+        default WaitRecorder waits() {
+            return WaitRecorder.NONE;
+        }
+
+        /** Returns a caller that passes the result to {@code callback}, and records the waits in {@code waits}. */
+        static Caller of(WaitRecorder waits, Caller callback) {
+            return new Caller() {
+                @Override
+                public void complete(Result result, @Nullable TraceRecorder trace) {
+                    callback.complete(result, trace);
+                }
+
+                @Override
+                public WaitRecorder waits() {
+                    return waits;
+                }
+            };
         }
     }
 
@@ -108,6 +134,18 @@ public final class TraceRecorder {
     private int replicaCount;
     private @Nullable Failure failure;
 
+    /** The trace in the slow log, or null unless the operation has been slow. */
+    private @Nullable PublishedTrace published;
+
+    private WaitRecorder waits;
+    private boolean areWaitsRedirected;
+
+    /** The end of the last wait, or the start of the first. */
+    private long waitStartNanos;
+
+    /** The reason why the local replica has not replied yet, or null if it has no request. */
+    private @Nullable WaitCause localWait;
+
     /** Starts a trace. The operation counts as in flight until {@link #end} is called. */
     public TraceRecorder(
             CallContext context,
@@ -126,6 +164,8 @@ public final class TraceRecorder {
         this.startedNanos = startedNanos;
         this.deadlineNanos = deadlineNanos;
         this.caller = caller;
+        this.waits = caller.waits();
+        this.waitStartNanos = startedNanos;
         this.nodes = new NodeId[plan.size()];
         this.stepData = new int[plan.size() * INTS_PER_STEP];
         context.requestStarted();
@@ -165,8 +205,46 @@ public final class TraceRecorder {
     public void startNextAttempt(Reason cause, ReplicaPlan plan) {
         attempt++;
         reason = cause;
-        attemptStartMicros = micros();
+        endWait();
+        localWait = null;
+        attemptStartMicros = microsAt(waitStartNanos);
         partition = plan.partition();
+    }
+
+    /** Returns the recorder of the waits of this operation's own request. */
+    public WaitRecorder callerWaits() {
+        return caller == null ? WaitRecorder.NONE : caller.waits();
+    }
+
+    /** Reports the waits from a time on to another recorder, because several operations share the following requests. */
+    public void redirectWaits(WaitRecorder recorder, long fromNanos) {
+        waits = recorder;
+        areWaitsRedirected = true;
+        waitStartNanos = fromNanos;
+        localWait = null;
+    }
+
+    /** Attributes the current wait to the local replica, until that replies or {@link #endLocalWait} is called. */
+    public void startLocalWait(WaitCause cause) {
+        localWait = cause;
+    }
+
+    /** Ends a wait for the local replica that no reply ends. */
+    public void endLocalWait() {
+        endWait();
+        localWait = null;
+    }
+
+    /** Reports the time since the last wait ended, and starts the next wait. */
+    public void endWait() {
+        boolean isRepeated = reason == Reason.CONFLICT || reason == Reason.RESTAMP;
+        endWait(isRepeated ? WaitCause.CONFLICT : Objects.requireNonNullElse(localWait, WaitCause.REPLICA));
+    }
+
+    private void endWait(WaitCause cause) {
+        long now = context.now();
+        waits.addWait(cause, waitStartNanos, now);
+        waitStartNanos = now;
     }
 
     /** Records a request to a remote node or to the local replica. */
@@ -206,12 +284,15 @@ public final class TraceRecorder {
                 isHeld ? StepResponse.Plain.HELD : StepResponse.Plain.NONE);
         if (isHeld) {
             stepData[(size - 1) * INTS_PER_STEP + 1] = microsAt(repliedNanos);
+        } else if (replica.equals(context.environment().self())) {
+            localWait = WaitCause.DISK;
         }
     }
 
     /** Marks the operation as having completed quickly in its batch, before this trace was created. */
     public void endedInBatch() {
         caller = null;
+        waits = WaitRecorder.NONE;
         elapsedNanos = 0;
         context.requestEnded();
     }
@@ -227,6 +308,7 @@ public final class TraceRecorder {
         if (omitted == 0) {
             targets = targets.isEmpty() ? new HashMap<>() : targets;
             targets.put(size - 1, replica);
+            republish();
         }
     }
 
@@ -266,10 +348,19 @@ public final class TraceRecorder {
                 | cause.code() << REASON_SHIFT
                 | response.code() << RESPONSE_SHIFT
                 | attempt << ATTEMPT_SHIFT;
+        republish();
     }
 
     /** Records a reply. Ignores duplicates. */
     void recordReply(NodeId node, PeerReply reply) {
+        if (reply instanceof PeerReply.BallotRejected) {
+            endWait(WaitCause.CONFLICT);
+        } else {
+            endWait();
+        }
+        if (localWait != null && node.equals(context.environment().self())) {
+            localWait = null;
+        }
         switch (reply) {
             case PeerReply.ReadReply read ->
                 completeStep(
@@ -293,9 +384,9 @@ public final class TraceRecorder {
             case PeerReply.Refused refused -> {
                 int step = findOpenStep(node, null);
                 if (step >= 0) {
-                    completeStep(step, StepResponse.Refused.CODE);
                     rejections = rejections.isEmpty() ? new HashMap<>() : rejections;
                     rejections.put(step, truncated(refused.failure()));
+                    completeStep(step, StepResponse.Refused.CODE);
                 }
             }
         }
@@ -322,6 +413,7 @@ public final class TraceRecorder {
 
     /** Records whether this node stored the hint for {@code replica}. */
     void recordHintResult(NodeId replica, boolean isStored) {
+        endWait();
         int step = findOpenStep(context.environment().self(), Action.HINT);
         while (step >= 0 && !replica.equals(targets.get(step))) {
             step = findOpenStep(context.environment().self(), Action.HINT, step);
@@ -375,6 +467,7 @@ public final class TraceRecorder {
             }
             if (isOpen(bits) && actions.contains(constant(ACTIONS, bits))) {
                 stepData[step * INTS_PER_STEP + 2] |= StepResponse.Plain.TIMEOUT.code() << RESPONSE_SHIFT;
+                republish();
             }
         }
     }
@@ -385,10 +478,12 @@ public final class TraceRecorder {
         }
     }
 
+    /** Completes a step at the time at which the last wait has ended. */
     private void completeStep(int step, int response) {
         int at = step * INTS_PER_STEP;
-        stepData[at + 1] = micros();
+        stepData[at + 1] = microsAt(waitStartNanos);
         stepData[at + 2] = (stepData[at + 2] & ~(MASK << RESPONSE_SHIFT)) | response << RESPONSE_SHIFT;
+        republish();
     }
 
     private int micros() {
@@ -414,7 +509,11 @@ public final class TraceRecorder {
             throw Invariants.fail("a request completed twice");
         }
         caller = null;
-        elapsedNanos = Math.max(0, context.now() - startedNanos);
+        endWait();
+        elapsedNanos = Math.max(0, waitStartNanos - startedNanos);
+        if (!areWaitsRedirected) {
+            waits = WaitRecorder.NONE;
+        }
         switch (result) {
             case Value value -> replicaCount = value.responses();
             case Written written -> replicaCount = written.acknowledged();
@@ -428,8 +527,36 @@ public final class TraceRecorder {
             case ClientReply.Invalidations ignored -> {}
             case Failed failed -> failure = truncated(failed.failure());
         }
-        context.requestEnded(this);
+        context.requestEnded();
+        if (context.isSlow(elapsedNanos)) {
+            published = new PublishedTrace(snapshot());
+            callback.waits().addTrace(published);
+        }
         callback.complete(result, this);
+    }
+
+    private void republish() {
+        if (published != null) {
+            published.set(snapshot());
+        }
+    }
+
+    /** The latest snapshot, which other threads read. It does not retain the recorder. */
+    private static final class PublishedTrace implements Supplier<Trace> {
+        private volatile Trace trace;
+
+        PublishedTrace(Trace trace) {
+            this.trace = trace;
+        }
+
+        void set(Trace latest) {
+            trace = latest;
+        }
+
+        @Override
+        public Trace get() {
+            return trace;
+        }
     }
 
     /** Returns a snapshot of the steps so far. */

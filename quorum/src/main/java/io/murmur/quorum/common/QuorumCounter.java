@@ -36,8 +36,7 @@ public enum QuorumCounter {
     HINTED_ACKS,
     /** Repair writes sent after a sampled read at ONE had completed. */
     BACKGROUND_REPAIRS,
-    /** Requests that took at least {@link QuorumSettings#slowThreshold}, counted per key. */
-    SLOW_CALLS,
+
     /** Successful atomic operations. */
     CHANGES,
     /** Failed atomic operations. */

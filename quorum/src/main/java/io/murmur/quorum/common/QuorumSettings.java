@@ -5,6 +5,8 @@ import io.murmur.model.Limits;
 import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Settings of a shard's coordinators and replica.
@@ -19,7 +21,8 @@ import java.util.Map;
  * @param hedgeShare the maximum number of hedged requests, as a fraction of all reads, 0 to 1
  * @param backgroundRepairShare the fraction of reads at ONE that trigger a background read repair, 0 to 1
  * @param minPurgeAge the minimum age at which replicas purge tombstones and expired cells
- * @param slowThreshold the minimum duration of a request in the slow request log; 0 logs all requests
+ * @param slowThresholdNanos supplies the current threshold of the node's slow log, from which an operation reports its
+ *     trace; thread-safe
  * @param shard the index of this shard, 0 to 255; request ids carry it in their low 8 bits to route replies
  * @param shards the number of shards of this node; partition p belongs to shard {@code p % shards}
  */
@@ -34,7 +37,7 @@ public record QuorumSettings(
         double hedgeShare,
         double backgroundRepairShare,
         Duration minPurgeAge,
-        Duration slowThreshold,
+        LongSupplier slowThresholdNanos,
         int shard,
         int shards) {
 
@@ -61,7 +64,7 @@ public record QuorumSettings(
                 0.05,
                 0.01,
                 minPurgeAge,
-                Duration.ofMillis(50),
+                () -> TimeUnit.MILLISECONDS.toNanos(50),
                 shard,
                 shards);
     }
@@ -79,7 +82,7 @@ public record QuorumSettings(
                 hedgeShare,
                 backgroundRepairShare,
                 minPurgeAge,
-                slowThreshold,
+                slowThresholdNanos,
                 shard,
                 shards);
     }

@@ -2,6 +2,7 @@ package io.murmur.quorum.lock;
 
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -101,17 +102,19 @@ public final class PermitCoordinator {
 
     /** Returns a caller that delays the rejection of a queued claim. */
     private Caller polling(Key key, AcquireLease acquire, Caller caller) {
-        return (result, trace) -> {
+        return Caller.of(caller.waits(), (result, trace) -> {
             if (result instanceof ClientReply.Changed changed && !changed.applied()) {
                 Waiter waiter = new Waiter(key, acquire.claim());
                 endPoll(waiter);
                 Timers.Timer timeout =
                         context.timers().after(Duration.ofMillis(acquire.waitMillis()), () -> endPoll(waiter));
-                polls.put(waiter, new Poll(() -> caller.complete(result, trace), timeout));
+                Runnable reply =
+                        caller.waits().afterWait(WaitCause.BLOCKED, context::now, () -> caller.complete(result, trace));
+                polls.put(waiter, new Poll(reply, timeout));
             } else {
                 caller.complete(result, trace);
             }
-        };
+        });
     }
 
     private void endPoll(Waiter waiter) {

@@ -5,6 +5,8 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
@@ -55,6 +57,7 @@ public final class CasCall<R> {
 
     private boolean isCompleted;
     private @Nullable Timer deadline;
+    private long queuedNanos;
 
     CasCall(TraceRecorder trace, UpdateFunction<R> change, Callback<R> callback, @Nullable IdempotencyKey origin) {
         this.trace = trace;
@@ -65,6 +68,22 @@ public final class CasCall<R> {
 
     TraceRecorder trace() {
         return trace;
+    }
+
+    /** Returns when the operation joined its key's queue, on the monotonic clock. */
+    long queuedNanos() {
+        return queuedNanos;
+    }
+
+    /** Leaves the recording of the operation's waits to its proposer. */
+    void onQueued(long nowNanos) {
+        queuedNanos = nowNanos;
+        trace.redirectWaits(WaitRecorder.NONE, nowNanos);
+    }
+
+    /** Records the time since the operation's last recorded wait, or else since it was queued. */
+    void recordWait(WaitCause cause, long nowNanos) {
+        trace.callerWaits().addWait(cause, queuedNanos, nowNanos);
     }
 
     /** Returns whether this is a {@link TransactionStep}. */

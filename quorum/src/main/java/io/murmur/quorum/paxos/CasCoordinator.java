@@ -4,6 +4,7 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Counters;
@@ -17,7 +18,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.call.SlowCalls;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import io.murmur.quorum.common.QuorumCounter;
@@ -87,7 +87,7 @@ public final class CasCoordinator {
             return;
         }
         ReplicaPlan plan = context.plans().plan(key, cache.replicas());
-        OperationCaller<R> operation = new OperationCaller<>(context.slowCalls(), callback);
+        OperationCaller<R> operation = new OperationCaller<>(requester.waits(), callback);
         TraceRecorder trace = context.startTrace(
                 Trace.Kind.CHANGE,
                 sinceNanos,
@@ -242,19 +242,23 @@ public final class CasCoordinator {
     /** Holds the outcome of an operation without a client request until its trace has ended, and then reports it. */
     private static final class OperationCaller<R> implements TraceRecorder.Caller {
 
-        private final SlowCalls slowCalls;
+        private final WaitRecorder waits;
         private final Consumer<CasOutcome<R>> callback;
         private @Nullable CasOutcome<R> outcome;
 
-        OperationCaller(SlowCalls slowCalls, Consumer<CasOutcome<R>> callback) {
-            this.slowCalls = slowCalls;
+        OperationCaller(WaitRecorder waits, Consumer<CasOutcome<R>> callback) {
+            this.waits = waits;
             this.callback = callback;
         }
 
         @Override
         public void complete(Result result, @Nullable TraceRecorder trace) {
-            slowCalls.addIfSlow(trace);
             callback.accept(Objects.requireNonNull(outcome));
+        }
+
+        @Override
+        public WaitRecorder waits() {
+            return waits;
         }
 
         /** Returns a callback that stores the outcome and ends the trace. */

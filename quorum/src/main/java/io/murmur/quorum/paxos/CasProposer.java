@@ -6,6 +6,8 @@ import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
@@ -156,6 +158,9 @@ final class CasProposer implements PendingOperation {
     /** Releases the key on the local replica; null unless the current round holds it. */
     private @Nullable Runnable releaseKey;
 
+    /** The reason why the next round has not started. Between two batches, operations wait behind earlier ones. */
+    private WaitCause pauseCause = WaitCause.QUEUE;
+
     /** Creates a proposer for {@code key}, and queues its first operation. */
     CasProposer(CallContext context, Shared shared, Key key, Consistency level, ReplicaPlan plan, CasCall<?> first) {
         this.context = context;
@@ -198,7 +203,8 @@ final class CasProposer implements PendingOperation {
     /** Queues an operation and starts its deadline timer. */
     void add(CasCall<?> call) {
         queue.add(call, phase == Phase.PREPARING);
-        long remainingNanos = call.trace().deadlineNanos() - context.now();
+        call.onQueued(context.now());
+        long remainingNanos = call.trace().deadlineNanos() - call.queuedNanos();
         call.setDeadlineTimer(
                 context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> expire(call)));
         if (blockingLock != null && call.canBypass(blockingLock)) {
@@ -225,6 +231,8 @@ final class CasProposer implements PendingOperation {
     private void start(@Nullable Version priority) {
         timer.stop();
         delay.end(queue.size());
+        queue.recordWait(pauseCause);
+        pauseCause = WaitCause.QUEUE;
         blockingLock = null;
         releaseKey();
         if (expireOverdue()) {
@@ -283,7 +291,7 @@ final class CasProposer implements PendingOperation {
         if (nanos == 0 || !doubts.isEmpty() || queue.hasTransactionStep()) {
             return false;
         }
-        pause(nanos, this::start);
+        pause(WaitCause.CONFLICT, nanos, this::start);
         return true;
     }
 
@@ -366,6 +374,7 @@ final class CasProposer implements PendingOperation {
         id = context.calls().open(this);
         isTimeoutShortened = false;
         round = new CasRound(context, plan, level, context.plans().alive(plan));
+        trace.redirectWaits(queue.waitsOfRound(round.startedNanos()), round.startedNanos());
         if (round.responses().cannotSucceed() && waitForReplicas()) {
             return false;
         }
@@ -391,7 +400,7 @@ final class CasProposer implements PendingOperation {
         if (retry == null) {
             return false;
         }
-        pause(retry);
+        pause(WaitCause.REPLICA, retry);
         timer.resetRoundTimeout();
         timer.resetConflicts();
         proposal = null;
@@ -476,7 +485,7 @@ final class CasProposer implements PendingOperation {
             onPreempted(round.preemptingVersion());
         } else if (round.failure() instanceof Failure.Overloaded) {
             recordInDoubt();
-            pause(context.times().afterOverloadBackoff(trace, () -> restart(Reason.REPLACEMENT)));
+            pause(WaitCause.REPLICA, context.times().afterOverloadBackoff(trace, () -> restart(Reason.REPLACEMENT)));
         } else if (!round.isAwaitingNewerRing()) {
             recordInDoubt();
             fail(round.failure());
@@ -499,7 +508,7 @@ final class CasProposer implements PendingOperation {
         context.hotKeys().onConflict(key, context.now());
         long backoffNanos = timer.nextBackoffNanos(ballot, round.startedNanos(), deadlineNanos);
         Version priority = timer.priority();
-        pause(round.isReserved() || priority != null ? 0 : backoffNanos, () -> {
+        pause(WaitCause.CONFLICT, round.isReserved() || priority != null ? 0 : backoffNanos, () -> {
             trace.startNextAttempt(Reason.CONFLICT, round.plan());
             start(priority);
         });
@@ -509,20 +518,27 @@ final class CasProposer implements PendingOperation {
     private void awaitResolution(TransactionLock lock) {
         boolean needsOtherRegion = round.plan().staysInRegion(level)
                 && !context.plans().localRegion().equals(lock.region());
-        pause(needsOtherRegion ? REMOTE_LOCK_BACKOFF_NANOS : LOCK_BACKOFF_NANOS, this::start);
+        pause(WaitCause.CONFLICT, needsOtherRegion ? REMOTE_LOCK_BACKOFF_NANOS : LOCK_BACKOFF_NANOS, this::start);
         blockingLock = lock;
         shared.resolveLock().accept(key, lock);
     }
 
-    private void pause(long nanos, Runnable callback) {
-        pause(context.timers().after(Duration.ofNanos(nanos), callback));
+    private void pause(WaitCause cause, long nanos, Runnable callback) {
+        pause(cause, context.timers().after(Duration.ofNanos(nanos), callback));
     }
 
-    private void pause(Timer resume) {
+    private void pause(WaitCause cause, Timer resume) {
+        endRoundWaits();
+        pauseCause = cause;
         phase = Phase.PAUSED;
         context.calls().close(id);
         timer.set(resume);
         releaseKey();
+    }
+
+    /** Stops the trace from recording waits, because the operations no longer wait for its replies. */
+    private void endRoundWaits() {
+        trace.redirectWaits(WaitRecorder.NONE, round.startedNanos());
     }
 
     /** Abandons a phase whose replies take too long, and retries. */
@@ -676,10 +692,12 @@ final class CasProposer implements PendingOperation {
     /** Sends a proposal that only the local replica has promised, once that promise is durable. */
     private void sendConditionally(PeerRequest request) {
         CasRound promised = round;
+        trace.startLocalWait(WaitCause.DISK);
         context.replica().whenPromiseIsDurable(ballot, () -> {
             if (round != promised || phase != Phase.ACCEPTING) {
                 return;
             }
+            trace.endLocalWait();
             if (round.isLastPair()) {
                 sendToPeerFirst(request);
             } else {
@@ -751,6 +769,7 @@ final class CasProposer implements PendingOperation {
         phase = Phase.PAUSED;
         proposal = null;
         hasTriedFastPath = false;
+        endRoundWaits();
         timer.resetConflicts();
         timer.resetRoundTimeout();
         int required = round.responses().required();
@@ -762,7 +781,7 @@ final class CasProposer implements PendingOperation {
         queue.removeCompleted();
         long delayNanos = delay.begin(all.size(), waiting, queue.size(), context.now() - round.startedNanos());
         if (delayNanos > 0 && !queue.hasTransactionStep()) {
-            pause(delayNanos, this::start);
+            pause(WaitCause.QUEUE, delayNanos, this::start);
         } else {
             start();
         }
@@ -781,6 +800,8 @@ final class CasProposer implements PendingOperation {
         if (call.trace() == trace) {
             trace.timedOut(Action.PREPARE, Action.ACCEPT, Action.DIGEST);
         }
+        trace.endWait();
+        call.recordWait(pauseCause, context.now());
         queue.fail(call, round.timeout(inDoubt.contains(call) ? Effect.UNKNOWN : Effect.NONE));
         if (phase != Phase.ENDED && queue.areAllCompleted()) {
             end();
@@ -814,6 +835,7 @@ final class CasProposer implements PendingOperation {
 
     private void end() {
         phase = Phase.ENDED;
+        endRoundWaits();
         context.calls().close(id);
         shared.onEnd().accept(key, this);
         queue.clear();

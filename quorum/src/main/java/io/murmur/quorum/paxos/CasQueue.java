@@ -2,6 +2,8 @@ package io.murmur.quorum.paxos;
 
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
@@ -82,6 +84,26 @@ final class CasQueue {
             context.counters().increment(QuorumCounter.CHANGES_UNKNOWN);
         }
         call.fail(failure);
+    }
+
+    /** Records a wait of each operation, which lasted since its last recorded one. */
+    void recordWait(WaitCause cause) {
+        long now = context.now();
+        for (CasCall<?> call : waiting) {
+            call.recordWait(cause, now);
+        }
+    }
+
+    /** Returns the recorder for a round, which concerns the operations that were queued when it started. */
+    WaitRecorder waitsOfRound(long startedNanos) {
+        return (cause, fromNanos, toNanos) -> {
+            for (CasCall<?> call : waiting) {
+                if (call.queuedNanos() - startedNanos > 0) {
+                    return;
+                }
+                call.trace().callerWaits().addWait(cause, fromNanos, toNanos);
+            }
+        };
     }
 
     void clear() {

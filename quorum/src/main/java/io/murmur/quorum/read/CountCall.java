@@ -1,5 +1,6 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.SlotSet;
 import org.jspecify.annotations.Nullable;
@@ -11,4 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineNanos the deadline of the first query, on the monotonic clock; each further query has as much time
  */
 public record CountCall(
-        String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {}
+        String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos, WaitRecorder waits) {
+
+    /** Creates a request whose waits are not recorded. */
+    public CountCall(String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {
+        this(cache, slots, level, deadlineNanos, WaitRecorder.NONE);
+    }
+}

@@ -170,7 +170,7 @@ public final class KeyScanner {
             queries++;
             SlotSet slots = rest.within(0, ring.lastSlot(partitions.getLast()));
             int limit = call.limit() - listedKeys;
-            new PartitionQuery<HeadsReply>(context, cache, level, partitions, call.deadlineNanos()) {
+            new PartitionQuery<HeadsReply>(context, cache, level, partitions, call.deadlineNanos(), call.waits()) {
                 @Override
                 SyncRequest request(long id, long epoch, List<Integer> requested, int firstSlot, int lastSlot) {
                     return new SyncRequest.Heads(
@@ -363,7 +363,7 @@ public final class KeyScanner {
             next.clear();
             long wallMillis = environment.clock().wallMillis();
             long deadlineNanos = context.now() + timeoutNanos;
-            new PartitionQuery<SyncReply.KeysCounted>(context, cache, level, partitions, deadlineNanos) {
+            new PartitionQuery<SyncReply.KeysCounted>(context, cache, level, partitions, deadlineNanos, call.waits()) {
                 @Override
                 SyncRequest request(long id, long epoch, List<Integer> requested, int firstSlot, int lastSlot) {
                     return new SyncRequest.CountKeys(

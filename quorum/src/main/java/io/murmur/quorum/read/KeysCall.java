@@ -1,5 +1,6 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -31,7 +32,8 @@ public record KeysCall(
         long changedSinceMillis,
         byte @Nullable [] pattern,
         KeyKind kind,
-        long cutoff) {
+        long cutoff,
+        WaitRecorder waits) {
 
     /** Creates a request for the keys of live entries. */
     public KeysCall(
@@ -42,7 +44,7 @@ public record KeysCall(
             @Nullable Consistency level,
             long deadlineNanos,
             byte @Nullable [] pattern) {
-        this(cache, slots, after, limit, level, deadlineNanos, 0, pattern, KeyKind.ENTRY, 0);
+        this(cache, slots, after, limit, level, deadlineNanos, 0, pattern, KeyKind.ENTRY, 0, WaitRecorder.NONE);
     }
 
     /**
@@ -53,6 +55,16 @@ public record KeysCall(
     public static KeysCall ofPinned(
             String cache, SlotSet slots, @Nullable Key after, int limit, long deadlineNanos, long cutoff) {
         return new KeysCall(
-                cache, slots, after, limit, Consistency.QUORUM, deadlineNanos, 0, null, KeyKind.ENTRY, cutoff);
+                cache,
+                slots,
+                after,
+                limit,
+                Consistency.QUORUM,
+                deadlineNanos,
+                0,
+                null,
+                KeyKind.ENTRY,
+                cutoff,
+                WaitRecorder.NONE);
     }
 }

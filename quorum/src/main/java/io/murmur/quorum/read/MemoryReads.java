@@ -6,6 +6,7 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
@@ -290,8 +291,8 @@ final class MemoryReads {
                 context.calls().close(id);
             }
             long elapsedNanos = context.now() - startedNanos;
-            // A slow read needs a trace for the slow request log.
-            detach(context.slowCalls().isSlow(elapsedNanos) ? same | others : others, false);
+            // A slow read needs a trace for the slow log.
+            detach(context.isSlow(elapsedNanos) ? same | others : others, false);
             long confirmed = same & attached;
             attached &= ~same;
             BatchMasks.forEach(same & ~confirmed, index -> {
@@ -302,6 +303,7 @@ final class MemoryReads {
             BatchMasks.forEach(confirmed, index -> {
                 Read read = reads.get(index);
                 latency.record(elapsedNanos);
+                read.caller().waits().addWait(WaitCause.REPLICA, startedNanos, startedNanos + elapsedNanos);
                 context.requestEnded();
                 complete(read, 1 << read.plan().self() | 1 << read.plan().indexOf(peer));
             });

@@ -3,6 +3,8 @@ package io.murmur.quorum.read;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
@@ -48,6 +50,8 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
     private final List<Integer> partitions;
     private final long deadlineNanos;
     private final Timer deadline;
+    private final WaitRecorder waits;
+    private final long startedNanos;
 
     /** The partitions that lack a quorum, in ascending order. */
     private final Map<Integer, Responses> pending = new LinkedHashMap<>();
@@ -84,14 +88,21 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
      * @param partitions at least one, in ascending order
      */
     PartitionQuery(
-            CallContext context, CacheSettings cache, Consistency level, List<Integer> partitions, long deadlineNanos) {
+            CallContext context,
+            CacheSettings cache,
+            Consistency level,
+            List<Integer> partitions,
+            long deadlineNanos,
+            WaitRecorder waits) {
         this.context = context;
         this.environment = context.environment();
         this.cache = cache;
         this.level = level;
         this.partitions = partitions;
         this.deadlineNanos = deadlineNanos;
-        long remainingNanos = Math.max(0, deadlineNanos - context.now());
+        this.waits = waits;
+        this.startedNanos = context.now();
+        long remainingNanos = Math.max(0, deadlineNanos - startedNanos);
         this.deadline = environment.timers().after(Duration.ofNanos(remainingNanos), this::onTimeout);
     }
 
@@ -195,6 +206,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
     }
 
     private void onReply(NodeId from, List<Integer> requested, Message.Reply reply) {
+        recordWait();
         R valid = ifValid(reply);
         if (valid != null) {
             addReply(new ShardReply<>(from, valid.shard().select(requested), valid));
@@ -262,7 +274,14 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
                                 Failure.Effect.NONE));
     }
 
+    private void recordWait() {
+        boolean awaitsDisk = pending.values().stream()
+                .anyMatch(one -> (one.plan.localMask() & one.contacted & ~(one.replied | one.rejected)) != 0);
+        waits.addWait(awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA, startedNanos, context.now());
+    }
+
     private void fail(Failure failure) {
+        recordWait();
         closeRound();
         deadline.cancel();
         onFailure(failure);

@@ -2,6 +2,7 @@ package io.murmur.quorum.read;
 
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
@@ -98,6 +99,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
 
     private void startOnce() {
         if (!hasStarted) {
+            trace().callerWaits().addWait(WaitCause.QUEUE, trace().startedNanos(), context.now());
             start();
         }
     }

@@ -133,6 +133,13 @@ public final class Replica {
         return heldKeys.hold(key, ballot);
     }
 
+    /** Returns whether a request that arrives now would probably wait for another operation's lock on its key. */
+    public boolean isBlockedByLock(PeerRequest request) {
+        boolean isRead = request instanceof PeerRequest.Read || request instanceof PeerRequest.ReadDigest;
+        return heldKeys.mustWait(request)
+                || (isRead ? locks.hasWaitingWrite(request.key()) : locks.isLocked(request.key()));
+    }
+
     /** Passes to the callback the promise or cell version that already preempts a ballot here, or else null. */
     public void findConflict(Key key, Version ballot, Consumer<@Nullable Version> callback) {
         read(key, false, outcome -> {

@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -146,7 +147,7 @@ final class CommitPhase {
         if (transaction.keys().size() > intents.size()) {
             transaction.participants().changeLocks(LockAction.UNLOCK_UNCHANGED);
         }
-        coordinator.decisions().commit(lease, outcome -> {
+        coordinator.decisions().commit(lease, WaitRecorder.all(transaction.calls()), outcome -> {
             switch (outcome) {
                 case CasOutcome.Done<Boolean> done when done.result() -> onCommitted(done.holders());
                 case CasOutcome.Done<Boolean> ignored -> transaction.retry();

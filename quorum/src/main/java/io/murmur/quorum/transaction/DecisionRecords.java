@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -84,8 +85,8 @@ final class DecisionRecords {
     }
 
     /** Commits a transaction, unless it has been aborted. Reports whether it is committed. */
-    void commit(Lease lease, Consumer<CasOutcome<Boolean>> callback) {
-        coordinator.update(lease.key(), lease.level(), new Decide(lease.transactionId(), true), callback);
+    void commit(Lease lease, WaitRecorder waits, Consumer<CasOutcome<Boolean>> callback) {
+        coordinator.update(lease.key(), lease.level(), new Decide(lease.transactionId(), true), waits, callback);
     }
 
     /** Aborts the transaction of an intent, unless it has committed. Reports whether it is committed. */
@@ -97,6 +98,7 @@ final class DecisionRecords {
     /** Aborts a transaction, unless it has committed. Reports whether it is committed. */
     void abortIfUndecided(Lease lease, Consumer<CasOutcome<Boolean>> callback) {
         coordinator.context().counters().increment(QuorumCounter.TRANSACTION_RECOVERIES);
-        coordinator.update(lease.key(), lease.level(), new Decide(lease.transactionId(), false), callback);
+        coordinator.update(
+                lease.key(), lease.level(), new Decide(lease.transactionId(), false), WaitRecorder.NONE, callback);
     }
 }

@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -125,7 +126,15 @@ final class ExecutionPhase {
             }
         }
         if (!transaction.isOver()) {
+            recordWaitsForLaterRuns();
             locks.acquireAndRead(guesses.keySet(), this::checkGuesses);
+        }
+    }
+
+    private void recordWaitsForLaterRuns() {
+        for (int index = 0; index < runs.size() - 1; index++) {
+            Run run = runs.get(index);
+            run.call.addWait(WaitCause.QUEUE, run.endNanos, runs.getLast().endNanos);
         }
     }
 
@@ -194,6 +203,7 @@ final class ExecutionPhase {
         private final List<Key> guessed = new ArrayList<>();
         private final Set<Key> untagged = new HashSet<>();
         private long bytes;
+        private long endNanos;
         private boolean isStarting = true;
         private boolean hasEnded;
 
@@ -204,6 +214,9 @@ final class ExecutionPhase {
 
         /** Starts the function. Returns true if it has ended, and otherwise continues the phase when it does. */
         boolean start() {
+            if (!runs.isEmpty()) {
+                call.addWait(WaitCause.QUEUE, runs.getFirst().startNanos, startNanos);
+            }
             call.run(this, coordinator.router(), this::end);
             isStarting = false;
             return hasEnded;
@@ -214,7 +227,11 @@ final class ExecutionPhase {
             if (transaction.isOver()) {
                 return;
             }
-            elapsedNanos += context.now() - startNanos;
+            endNanos = context.now();
+            elapsedNanos += endNanos - startNanos;
+            if (passes > 0 || call.isRepeated()) {
+                call.addWait(WaitCause.CONFLICT, startNanos, endNanos);
+            }
             Failure rejection = null;
             if (used.size() > TransactionFunction.MAX_KEYS) {
                 rejection = TransactionCall.TOO_MANY_KEYS;

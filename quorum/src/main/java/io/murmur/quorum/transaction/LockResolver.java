@@ -2,6 +2,7 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
@@ -49,6 +50,7 @@ public final class LockResolver {
                 key,
                 intent.levelFrom(coordinator.context().plans().localRegion()),
                 new Release(intent.transactionId(), isCommitted),
+                WaitRecorder.NONE,
                 callback);
     }
 

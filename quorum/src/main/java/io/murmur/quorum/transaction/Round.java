@@ -3,6 +3,7 @@ package io.murmur.quorum.transaction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
@@ -80,6 +81,7 @@ final class Round {
     private final List<KeyState> keys;
     private final Exchange exchange;
     private final long firstId;
+    private final long startedNanos;
     private final List<Votes> sent = new ArrayList<>();
     private final Set<Votes> inFlight = new LinkedHashSet<>();
     private long bytesInFlight;
@@ -93,6 +95,7 @@ final class Round {
         this.participants = participants;
         this.keys = keys;
         this.exchange = exchange;
+        this.startedNanos = context.now();
         this.firstId = participants.reserveIds(keys.size());
     }
 
@@ -135,6 +138,18 @@ final class Round {
         int bytes = participants.send(votes.key.plan(), replicas & votes.key.acceptors(), request);
         // A replica reads the whole cell to compute its digest.
         return request instanceof PeerRequest.ReadDigest ? bytes + votes.key.cellBytes() : bytes;
+    }
+
+    long startedNanos() {
+        return startedNanos;
+    }
+
+    /** Returns whether the oldest request in flight waits for the local replica, or only for others. */
+    WaitCause waitCause() {
+        Votes oldest = inFlight.isEmpty() ? null : inFlight.iterator().next();
+        boolean awaitsDisk = oldest != null
+                && (oldest.key.plan().localMask() & oldest.key.acceptors() & ~(oldest.succeeded | oldest.failed)) != 0;
+        return awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA;
     }
 
     /** Counts replies. Those for keys that already have an outcome only add to {@link #succeeded}. */

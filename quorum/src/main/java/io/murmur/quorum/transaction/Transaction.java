@@ -1,15 +1,18 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.collect.Collections2;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
 import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -119,6 +122,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     void start() {
+        recordWait(WaitCause.QUEUE);
         locks.acquire(batch.declaredKeys(), () -> {
             batch.stopJoining();
             locks.acquireAndRead(batch.declaredKeys(), () -> execution.start(this::commit));
@@ -150,6 +154,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             return;
         }
         context.counters().increment(QuorumCounter.TRANSACTION_TRANSFERS);
+        recordWait(WaitCause.CONFLICT);
         List<TransactionCall<?>> own = batch.remove(call -> true);
         abort(Duration.ZERO);
         coordinator.close(callId, from);
@@ -233,6 +238,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             round.countStalledKeysAsConflicts();
         }
         if (round != null) {
+            recordRoundWait(round, replies);
             round.receive(
                     from, replies, contention == Contention.WAITED ? coordinator.contendedKeys()::add : key -> {});
         }
@@ -243,6 +249,32 @@ final class Transaction implements PeerCalls.ReplyHandler {
             yieldIfWounded();
         } else if (contention == Contention.QUEUED && locks.hasWaited(maxSharedDelay())) {
             stopSharing();
+        }
+    }
+
+    /** Records a wait of each request, which lasted since its last recorded one. */
+    void recordWait(WaitCause cause) {
+        long now = context.now();
+        calls().forEach(call -> call.recordWait(cause, now));
+    }
+
+    /** Records the wait that a message ends. The reply to a renewal ends none, unless it reports a queued request. */
+    private void recordRoundWait(Round current, TransactionMessage.Replies message) {
+        boolean isConflict = message.contention() == Contention.WAITED
+                || message.contention() == Contention.QUEUED
+                || Iterables.any(message.replies(), PeerReply.BallotRejected.class::isInstance);
+        if (!isOver && !current.isOver() && (isConflict || !message.replies().isEmpty())) {
+            WaitCause cause = isConflict ? WaitCause.CONFLICT : current.waitCause();
+            long now = context.now();
+            calls().forEach(call -> call.addWait(cause, current.startedNanos(), now));
+        }
+    }
+
+    /** Records the wait of a request that stops waiting for the current round. */
+    void recordCurrentWait(TransactionCall<?> call) {
+        if (round != null && !round.isOver()) {
+            boolean awaitsLock = locks.isWaiting() && !isStalled();
+            call.addWait(awaitsLock ? WaitCause.CONFLICT : round.waitCause(), round.startedNanos(), context.now());
         }
     }
 
@@ -283,6 +315,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             context.timers().after(Duration.ofNanos(execution.elapsedNanos()), () -> {
                 if (!waiting.isOver() && !isOver) {
                     context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
+                    calls().forEach(TransactionCall::markRepeated);
                     abort(Duration.ZERO);
                 }
             });
@@ -373,6 +406,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     /** Aborts, and passes the requests that use a key to {@code action}. The others run again. */
     void abortWithout(Key key, Consumer<TransactionCall<?>> action) {
         if (!isOver) {
+            calls().forEach(this::recordCurrentWait);
             List<TransactionCall<?>> users = batch.remove(call -> call.keys().contains(key));
             abort(Duration.ZERO);
             users.forEach(call -> call.whenIdle(() -> action.accept(call)));
@@ -399,6 +433,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     void retry() {
         if (!isOver) {
             context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
+            calls().forEach(TransactionCall::markRepeated);
             int failures = calls().stream()
                     .mapToInt(TransactionCall::countFailedAttempt)
                     .max()
@@ -412,6 +447,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         if (isOver) {
             return;
         }
+        calls().forEach(this::recordCurrentWait);
         end();
         batch.stopJoining();
         batch.setInDoubt(false);

@@ -7,6 +7,8 @@ import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
@@ -14,6 +16,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.Failure.Timeout.Cause;
+import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
@@ -27,6 +30,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param <R> the result type of the function
  */
-final class TransactionCall<R> {
+final class TransactionCall<R> implements WaitRecorder {
 
     static final Failure TOO_MANY_KEYS = new Failure.BadRequest("a transaction or script can access at most "
             + TransactionFunction.MAX_KEYS + " keys; it had no effect, so split it into smaller steps");
@@ -62,6 +66,8 @@ final class TransactionCall<R> {
     private @Nullable Transaction transaction;
 
     private Timer deadline;
+    private final WaitRecorder waits;
+    private final long submittedNanos;
 
     /** The request's age when it was last seen to make progress. */
     private long progressNanos;
@@ -74,6 +80,9 @@ final class TransactionCall<R> {
     private boolean isGrouped;
     private boolean isInDoubt;
     private boolean isAwaitingPartition;
+
+    /** Whether a conflict has aborted an attempt. The later attempts are the cost of that conflict. */
+    private volatile boolean isRepeated;
 
     /** Also read by the thread that runs the function. */
     private volatile boolean isCompleted;
@@ -92,10 +101,12 @@ final class TransactionCall<R> {
         this.level = level;
         this.priority = priority;
         this.callback = callback;
+        this.waits = request.requester().waits();
+        this.submittedNanos = context.now();
         this.declaredKeys = new LinkedHashSet<>(request.keys());
         long timeoutNanos = request.deadlineNanos() - request.sinceNanos();
         this.deadline = scheduleCheck(
-                request.sinceNanos() + Math.min(timeoutNanos, Requester.MIN_CLIENT_TIMEOUT_NANOS) - context.now());
+                request.sinceNanos() + Math.min(timeoutNanos, Requester.MIN_CLIENT_TIMEOUT_NANOS) - submittedNanos);
         context.transactionStarted();
     }
 
@@ -131,6 +142,9 @@ final class TransactionCall<R> {
     }
 
     void setTransaction(@Nullable Transaction current) {
+        if (isAwaitingPartition) {
+            recordWait(WaitCause.REPLICA, context.now());
+        }
         transaction = current;
         isAwaitingPartition = false;
     }
@@ -153,6 +167,35 @@ final class TransactionCall<R> {
     /** Sets whether the changes may take effect, which a failure must report. */
     void setInDoubt(boolean inDoubt) {
         isInDoubt = inDoubt;
+    }
+
+    // ---- waits
+
+    /** Records a wait of the request's transaction, from the time at which the request was submitted. Thread-safe. */
+    @Override
+    public void addWait(WaitCause cause, long fromNanos, long toNanos) {
+        waits.addWait(
+                isRepeated ? WaitCause.CONFLICT : cause,
+                fromNanos - submittedNanos > 0 ? fromNanos : submittedNanos,
+                toNanos);
+    }
+
+    @Override
+    public void addTrace(Supplier<Trace> trace) {
+        waits.addTrace(trace);
+    }
+
+    /** Records the time since the request's last recorded wait, or else since it was submitted. */
+    void recordWait(WaitCause cause, long nowNanos) {
+        addWait(cause, submittedNanos, nowNanos);
+    }
+
+    void markRepeated() {
+        isRepeated = true;
+    }
+
+    boolean isRepeated() {
+        return isRepeated;
     }
 
     // ---- running the function
@@ -287,6 +330,11 @@ final class TransactionCall<R> {
         }
         isCompleted = true;
         deadline.cancel();
+        if (isAwaitingPartition) {
+            recordWait(WaitCause.REPLICA, context.now());
+        } else if (transaction != null && outcome instanceof CasOutcome.Failed<R>) {
+            transaction.recordCurrentWait(this);
+        }
         context.counters()
                 .increment(
                         outcome instanceof CasOutcome.Done<R>

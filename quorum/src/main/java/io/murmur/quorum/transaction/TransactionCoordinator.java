@@ -1,6 +1,7 @@
 package io.murmur.quorum.transaction;
 
 import com.google.common.base.Suppliers;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -9,6 +10,7 @@ import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.Progress;
 import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -217,7 +219,7 @@ public final class TransactionCoordinator {
             return;
         }
         TransactionStep<Boolean> probe = (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true);
-        update(key, call.level(), probe, outcome -> {
+        update(key, call.level(), probe, WaitRecorder.NONE, outcome -> {
             awaitingPartition.remove(partition);
             for (TransactionCall<?> each : waiting) {
                 if (outcome instanceof CasOutcome.Failed<Boolean> failed
@@ -231,10 +233,15 @@ public final class TransactionCoordinator {
     }
 
     /** Runs an atomic operation on the shard of its key, within the write timeout. */
-    <R> void update(Key key, Consistency level, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback) {
+    <R> void update(
+            Key key, Consistency level, UpdateFunction<R> step, WaitRecorder waits, Consumer<CasOutcome<R>> callback) {
         long now = context.now();
         long deadlineNanos = now + context.settings().writeTimeout().toNanos();
-        router().submit(key, new AtomicRequest.OneKey<>(key, level, now, deadlineNanos, null, step), callback);
+        router().submit(
+                        key,
+                        new AtomicRequest.OneKey<>(
+                                key, level, now, deadlineNanos, null, Requester.unknown(waits), step),
+                        callback);
     }
 
     /** Returns a version that is unique in the cluster, as is the version with the next timestamp. */

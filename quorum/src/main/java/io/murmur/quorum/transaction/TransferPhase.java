@@ -7,6 +7,7 @@ import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.cluster.message.TransactionMessage.Progress;
 import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.call.CallContext;
@@ -92,6 +93,9 @@ final class TransferPhase {
 
     private void onProgress(Status status, int holders) {
         silentTicks = 0;
+        if (!transaction.isOver()) {
+            transaction.recordWait(WaitCause.REPLICA);
+        }
         if (status == Status.REJECTED) {
             close();
             transaction.onTransferRejected();

@@ -6,6 +6,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply.Written;
@@ -219,8 +220,13 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         BatchMasks.forEach(reply.stored() & target.writeMask, index -> {
             long bit = 1L << index;
             Write write = writes.get(index);
-            // A slow write needs a trace for the slow request log.
-            boolean isSlow = (completed & bit) == 0 && context.slowCalls().isSlow(now - write.call.startedNanos());
+            boolean isAwaited = (completed & bit) == 0;
+            if (isAwaited && (attached & bit) != 0) {
+                boolean awaitsDisk = (write.call.plan().localMask() & ~write.holders) != 0;
+                write.call.caller().waits().addWait(awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA, sentNanos, now);
+            }
+            // A slow write needs a trace for the slow log.
+            boolean isSlow = isAwaited && context.isSlow(now - write.call.startedNanos());
             if ((attached & bit) == 0 || isSlow) {
                 forward(target.node, index, reply.replyTo(index));
             } else {

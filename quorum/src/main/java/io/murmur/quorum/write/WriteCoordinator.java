@@ -205,13 +205,12 @@ public final class WriteCoordinator {
                     RangeTombstone::cell,
                     clear.origin(),
                     Math.max(writeTimeoutNanos, PendingWrite.MAX_CLEAR_DELAY_NANOS),
-                    (part, trace) -> {
-                        context.slowCalls().addIfSlow(trace);
+                    Caller.of(requester.waits(), (part, trace) -> {
                         if (part instanceof Written written) {
                             clearListener.accept(key, written);
                         }
                         result.add(part);
-                    });
+                    }));
         }
     }
 

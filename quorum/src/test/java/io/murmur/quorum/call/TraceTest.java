@@ -22,11 +22,9 @@ import io.murmur.protocol.Trace;
 import io.murmur.protocol.Trace.RequestOutcome;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
-import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -299,15 +297,12 @@ class TraceTest {
         bench.advance(Duration.ofMillis(20));
         bench.acknowledge(THIRD);
 
-        List<Trace> slow = bench.shard.slowTraces();
-        assertThat(slow).hasSize(1);
-        assertThat(formatSteps(slow.get(0)))
+        assertThat(formatSteps(bench.slowTrace()))
                 .containsExactly(
                         "2 WRITE, LEVEL 1, 0 to 60, HELD",
                         "3 WRITE, LEVEL 1, 0 to 80, HELD",
                         "1 WRITE, LEVEL 1, 0 to 0, HELD");
-        assertThat(slow.get(0).micros()).isEqualTo(60_000);
-        assertThat(bench.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isEqualTo(1);
+        assertThat(bench.slowTrace().micros()).isEqualTo(60_000);
     }
 
     @Test
@@ -316,24 +311,16 @@ class TraceTest {
         bench.advance(Duration.ofMillis(49));
         bench.acknowledge(SECOND);
 
-        assertThat(bench.shard.slowTraces()).isEmpty();
-        assertThat(bench.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isZero();
+        assertThat(bench.timer().times(0).trace()).isNull();
     }
 
     @Test
-    void zeroThresholdLogsLastHundredRequests() {
+    void zeroThresholdTracesEveryRequest() {
         ShardTestBench all = withThreshold(Duration.ZERO);
-        for (int i = 0; i < 130; i++) {
-            all.get(Consistency.ONE);
-            all.advance(MILLI);
-        }
+        all.storage.isInMemory = true;
+        all.get(Consistency.ONE);
 
-        assertThat(all.shard.slowTraces())
-                .extracting(Trace::startedAtMillis)
-                .containsExactlyElementsOf(IntStream.range(0, 100)
-                        .mapToObj(back -> WALL_MILLIS + 129 - back)
-                        .toList());
-        assertThat(all.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isEqualTo(130);
+        assertThat(all.slowTrace().startedAtMillis()).isEqualTo(WALL_MILLIS);
     }
 
     @Test
@@ -366,7 +353,7 @@ class TraceTest {
 
     private List<String> slowAfterTheDeadline() {
         bench.advance(Duration.ofSeconds(5));
-        return formatSteps(bench.shard.slowTraces().get(0));
+        return formatSteps(bench.slowTrace());
     }
 
     @Test
@@ -445,7 +432,6 @@ class TraceTest {
                 .contains(new Trace.StepResponse.Refused(kept));
     }
 
-    /** A large multi-key request must not displace the other entries of the slow request log. */
     @Test
     void slowLogRecordsOnlySlowestKeyOfMultiGet() {
         List<Key> keys = List.of(Key.of("cache", "fast"), Key.of("cache", "slow"), Key.of("cache", "also fast"));
@@ -457,7 +443,6 @@ class TraceTest {
             bench.advance(MILLI);
         }
 
-        assertThat(bench.shard.slowTraces()).extracting(Trace::key).containsExactly(keys.get(1));
-        assertThat(bench.shard.statistics().get(QuorumCounter.SLOW_CALLS)).isEqualTo(3);
+        assertThat(bench.slowTrace().key()).isEqualTo(keys.get(1));
     }
 }

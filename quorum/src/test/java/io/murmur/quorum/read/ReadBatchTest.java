@@ -126,7 +126,7 @@ class ReadBatchTest {
         compared(request, 1, 0);
 
         assertThat(bench.value()).isEqualTo("held");
-        assertThat(bench.shard.slowTraces().get(0).steps())
+        assertThat(bench.slowTrace().steps())
                 .extracting(Trace.TracedCall::node, Trace.TracedCall::respondedMicros)
                 .contains(tuple(SELF, 0), tuple(SECOND, 51_000));
     }
@@ -139,7 +139,7 @@ class ReadBatchTest {
         compared(request, 1, 0);
 
         assertThat(bench.value()).isEqualTo("held");
-        assertThat(bench.shard.slowTraces()).hasSize(1);
+        assertThat(bench.slowTrace().micros()).isEqualTo(60_000);
     }
 
     @Test

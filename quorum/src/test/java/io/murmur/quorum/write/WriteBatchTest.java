@@ -47,16 +47,8 @@ class WriteBatchTest {
 
     /** Submits a put without ending the event-loop iteration. */
     private void put(int number, int valueBytes, Consistency level) {
-        bench.shard.coordinate(
-                new ClientRequest.Put(
-                        number,
-                        1,
-                        bench.inFiveSeconds(),
-                        key(number),
-                        TypedValue.string(new byte[valueBytes]),
-                        0,
-                        level),
-                bench.replies::add);
+        bench.coordinate(new ClientRequest.Put(
+                number, 1, bench.inFiveSeconds(), key(number), TypedValue.string(new byte[valueBytes]), 0, level));
     }
 
     /** Sends {@code count} puts, and returns the id of the last batch. */
@@ -240,7 +232,7 @@ class WriteBatchTest {
         stored(THIRD, id, 1);
 
         assertThat(written()).containsExactly(0L);
-        assertThat(bench.shard.slowTraces().getFirst().steps())
+        assertThat(bench.slowTrace().steps())
                 .extracting(Trace.TracedCall::node, Trace.TracedCall::respondedMicros)
                 .containsExactlyInAnyOrder(tuple(SELF, 0), tuple(SECOND, 3_000), tuple(THIRD, 200_000));
     }

@@ -46,6 +46,7 @@ import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.monitor.CommandAudit;
 import io.murmur.redis.monitor.CommandObserver;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.KeyspaceNotifier;
@@ -113,6 +114,7 @@ public final class RespPort implements RespServer.Host {
      *
      * @param security null if security is disabled
      * @param channels the node's subscriptions, which it shares with Java clients
+     * @param slowLog the node's slow log, also shared
      * @param requestBytes the memory budget for large requests, shared with the node's other ports
      * @param buffers the memory limit for slow clients, also shared
      * @param maxConnections returns the configured connection limit, reduced to the available file descriptors
@@ -122,6 +124,7 @@ public final class RespPort implements RespServer.Host {
             RespSettings settings,
             Backend backend,
             Channels channels,
+            SlowLog slowLog,
             @Nullable Security security,
             AuditLog auditLog,
             ByteBudget requestBytes,
@@ -146,8 +149,8 @@ public final class RespPort implements RespServer.Host {
         this.commands = new Commands(Multimaps.transformValues(
                 groups(databases, security, audit),
                 group -> () -> group.commands().stream().map(audit::audited).toList()));
-        this.statistics = new Statistics(commands);
-        statistics.observer().slowMicros(node.profile().slowThreshold().toMillis() * 1000);
+
+        this.statistics = new Statistics(commands, slowLog);
         this.server = new RespServer(
                 this,
                 commands,

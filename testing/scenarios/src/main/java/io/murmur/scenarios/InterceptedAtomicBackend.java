@@ -4,6 +4,7 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -42,14 +43,19 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
     }
 
     @Override
-    public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
-        gate.accept(request, () -> cluster.call(key, mutant.mutatePageRequest(request), callback));
+    public void call(Key key, ClientRequest request, WaitRecorder waits, Consumer<ClientReply> callback) {
+        gate.accept(request, () -> cluster.call(key, mutant.mutatePageRequest(request), waits, callback));
     }
 
     @Override
     @SuppressWarnings("unchecked") // A mutant replaces a step with one of the same result type.
     public <R> void step(
-            Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback) {
+            Key key,
+            Consistency level,
+            long deadlineNanos,
+            UpdateFunction<R> step,
+            WaitRecorder waits,
+            Consumer<CasOutcome<R>> callback) {
         gate.accept(
                 step,
                 () -> cluster.step(
@@ -57,6 +63,7 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                         mutant.mutatePageStepLevel(step, level),
                         deadlineNanos,
                         (UpdateFunction<R>) mutant.mutateStep(step),
+                        waits,
                         callback));
     }
 

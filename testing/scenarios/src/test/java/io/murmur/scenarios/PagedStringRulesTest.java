@@ -4,6 +4,7 @@ import static io.murmur.scenarios.PagedCluster.resultOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.collection.StringPages;
@@ -108,7 +109,9 @@ class PagedStringRulesTest {
     private static ClientReply.Result call(PagedCluster cluster, LongFunction<ClientRequest> request) {
         ClientReply reply = cluster.<ClientReply>inProcess(writer(cluster), (process, callback) -> {
             long now = process.monotonicNanos();
-            process.engine().callWithWholeStrings(request.apply(now + 3_000_000_000L), now, Runnable::run, callback);
+            process.engine()
+                    .callWithWholeStrings(
+                            request.apply(now + 3_000_000_000L), now, Requester.UNKNOWN, Runnable::run, callback);
         });
         return ((ClientReply.One) reply).result();
     }
@@ -151,7 +154,7 @@ class PagedStringRulesTest {
             long now = process.monotonicNanos();
             ClientRequest request = new ClientRequest.AtomicUpdate(0, 0, now + 3_000_000_000L, KEY, operation);
             for (int i = 0; i < comparisons; i++) {
-                process.engine().callWithWholeStrings(request, now, Runnable::run, reply -> {
+                process.engine().callWithWholeStrings(request, now, Requester.UNKNOWN, Runnable::run, reply -> {
                     ClientReply.Changed changed = (ClientReply.Changed) ((ClientReply.One) reply).result();
                     assertThat(Objects.requireNonNull(changed.value()).length()).isEqualTo(length);
                     allocatedBytes.add(threads.getCurrentThreadAllocatedBytes());

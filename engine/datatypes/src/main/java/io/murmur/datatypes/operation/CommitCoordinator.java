@@ -2,6 +2,7 @@ package io.murmur.datatypes.operation;
 
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.page.TransactionRun;
@@ -54,10 +55,11 @@ public final class CommitCoordinator {
      *
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
-    public void coordinate(Commit commit, long sinceNanos, Consumer<Result> reply) {
+    public void coordinate(Commit commit, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
         run(
                 commit,
                 sinceNanos,
+                waits,
                 reply,
                 (record, executor) -> new CommitTask(
                         commit,
@@ -67,7 +69,7 @@ public final class CommitCoordinator {
     }
 
     /** Runs a view's union, intersection or difference of sets, like a commit of one step. */
-    public void combineSets(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
+    public void combineSets(ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
         Failure rejection = CombinationTask.rejection(request, settings);
         if (rejection != null) {
             reply.accept(new ClientReply.Failed(rejection));
@@ -84,6 +86,7 @@ public final class CommitCoordinator {
         run(
                 commit,
                 sinceNanos,
+                waits,
                 reply,
                 (record, executor) ->
                         new CombinationTask(request, record, executor, settings, store.maxElementsRead()));
@@ -98,6 +101,7 @@ public final class CommitCoordinator {
     private void run(
             Commit commit,
             long sinceNanos,
+            WaitRecorder waits,
             Consumer<Result> reply,
             BiFunction<@Nullable CompletionRecord, AtomicExecutor, Task> newTask) {
         Ring ring = rings.current();
@@ -118,7 +122,7 @@ public final class CommitCoordinator {
             }
             record = CompletionRecord.of(commit, id, origin, ring, settings.maxClockDrift());
         }
-        AtomicExecutor executor = store.newOperation(loop);
+        AtomicExecutor executor = store.newOperation(loop, waits);
         executor.runFor(new WaitingClient(commit.deadlineNanos()));
         Task task = newTask.apply(record, executor);
         executor.transact(

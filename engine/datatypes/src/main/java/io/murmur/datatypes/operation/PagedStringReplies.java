@@ -3,6 +3,7 @@ package io.murmur.datatypes.operation;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
@@ -40,12 +41,14 @@ public final class PagedStringReplies {
     private final PageStore store;
     private final Caches caches;
     private final Executor loop;
+    private final WaitRecorder waits;
 
     /** Creates a handler whose callbacks run on {@code loop}. */
-    public PagedStringReplies(PageStore store, Caches caches, Executor loop) {
+    public PagedStringReplies(PageStore store, Caches caches, Executor loop, WaitRecorder waits) {
         this.store = store;
         this.caches = caches;
         this.loop = loop;
+        this.waits = waits;
     }
 
     /** Returns whether a reply contains the root of a string. */
@@ -154,7 +157,7 @@ public final class PagedStringReplies {
     /** Reads the string of a root. If its pages have been deleted, the result has the key's current value. */
     private void read(
             Key key, long deadlineNanos, ClientReply.Value root, long maxBytes, Consumer<ClientReply.Result> callback) {
-        AtomicExecutor operation = store.newOperation(loop);
+        AtomicExecutor operation = store.newOperation(loop, waits);
         Function<Cell.@Nullable Live, ClientReply.Result> reader = cell -> {
             if (cell == null) {
                 return new ClientReply.Value(null, root.seen(), root.responses());
@@ -200,7 +203,7 @@ public final class PagedStringReplies {
         TypedValue root = Objects.requireNonNull(changed.value());
         ClientReply.Result failure = new ClientReply.Failed(Failure.Timeout.of(Failure.Timeout.Cause.PAGES)
                 .withEffect(changed.applied() ? Failure.Effect.UNKNOWN : Failure.Effect.NONE));
-        AtomicExecutor operation = store.newOperation(loop);
+        AtomicExecutor operation = store.newOperation(loop, waits);
         operation.<ClientReply.Result>read(
                 request.key(),
                 new Cell.Live(Version.ZERO, Cell.NEVER, root),
@@ -217,7 +220,7 @@ public final class PagedStringReplies {
             long sinceNanos,
             ClientOperation comparison,
             Consumer<ClientReply.Result> callback) {
-        AtomicExecutor operation = store.newOperation(loop);
+        AtomicExecutor operation = store.newOperation(loop, waits);
         operation.update(
                 request.key(),
                 request.level(),

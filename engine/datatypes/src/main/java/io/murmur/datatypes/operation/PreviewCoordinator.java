@@ -3,6 +3,7 @@ package io.murmur.datatypes.operation;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.model.Cell;
@@ -79,21 +80,21 @@ public final class PreviewCoordinator {
      *
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
-    public void coordinate(Preview preview, long sinceNanos, Consumer<Result> reply) {
+    public void coordinate(Preview preview, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
         Copy copy = remove(new CopyId(preview.copyId(), preview.key()));
         if (preview.omittedWrites() == 0) {
             ClientRequest.Get get = new ClientRequest.Get(
                     preview.id(), preview.epoch(), preview.deadlineNanos(), preview.key(), preview.level());
-            reader.get(get, sinceNanos, response -> {
+            reader.get(get, sinceNanos, waits, response -> {
                 Result result = ((ClientReply.One) response).result();
                 if (result instanceof ClientReply.Value value) {
-                    new PendingPreview(preview, value.cell(), null, reply).resume();
+                    new PendingPreview(preview, value.cell(), null, waits, reply).resume();
                 } else {
                     reply.accept(result);
                 }
             });
         } else if (copy != null && copy.writes() == preview.omittedWrites()) {
-            new PendingPreview(preview, copy.staged().base(), copy.staged(), reply).resume();
+            new PendingPreview(preview, copy.staged().base(), copy.staged(), waits, reply).resume();
         } else {
             reply.accept(COPY_LOST);
         }
@@ -122,15 +123,21 @@ public final class PreviewCoordinator {
     private final class PendingPreview {
         private final Preview preview;
         private final Consumer<Result> reply;
-        private final AtomicExecutor executor = store.newOperation(loop);
-        private final StagedKey.Environment environment =
-                new StagedKey.Environment(settings, limits, executor, clock.wallMillis());
+        private final AtomicExecutor executor;
+        private final StagedKey.Environment environment;
         private StagedKey staged;
         private int appliedCount;
 
-        PendingPreview(Preview preview, Cell.@Nullable Live base, @Nullable StagedKey kept, Consumer<Result> reply) {
+        PendingPreview(
+                Preview preview,
+                Cell.@Nullable Live base,
+                @Nullable StagedKey kept,
+                WaitRecorder waits,
+                Consumer<Result> reply) {
             this.preview = preview;
             this.reply = reply;
+            this.executor = store.newOperation(loop, waits);
+            this.environment = new StagedKey.Environment(settings, limits, executor, clock.wallMillis());
             this.staged = kept == null ? new StagedKey(preview.key(), base, environment) : kept;
             staged.continueIn(environment);
         }

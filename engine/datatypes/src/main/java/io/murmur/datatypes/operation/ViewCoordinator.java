@@ -4,6 +4,8 @@ import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class ViewCoordinator {
     /** Reads a key of this shard. */
     public interface Reader {
-        void get(ClientRequest.Get request, long sinceNanos, Consumer<ClientReply> reply);
+        void get(ClientRequest.Get request, long sinceNanos, WaitRecorder waits, Consumer<ClientReply> reply);
     }
 
     /** How long a message is left to the client that was woken for it, before another client is woken. */
@@ -65,19 +67,19 @@ public final class ViewCoordinator {
      *
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
-    public void coordinate(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
+    public void coordinate(ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
         ViewOperation operation = request.operation();
         Failure rejection = rejection(request);
         if (rejection != null) {
             reply.accept(new ClientReply.Failed(rejection));
         } else if (operation.type() == Opcode.QUEUE_DEAD_LETTER) {
-            moveDeadLetters(request, sinceNanos, reply);
+            moveDeadLetters(request, sinceNanos, waits, reply);
         } else if (operation.type().isWrite()) {
-            update(request, sinceNanos, reply);
+            update(request, sinceNanos, waits, reply);
         } else if (operation.type().isAwait()) {
-            new MessagePoll(request, reply).start(sinceNanos);
+            new MessagePoll(request, waits, reply).start(sinceNanos);
         } else {
-            read(request, sinceNanos, reply);
+            read(request, sinceNanos, waits, reply);
         }
     }
 
@@ -89,8 +91,8 @@ public final class ViewCoordinator {
         return ViewFunction.rejection(request, settings);
     }
 
-    private void update(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
-        AtomicExecutor pages = store.newOperation(loop);
+    private void update(ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
+        AtomicExecutor pages = store.newOperation(loop, waits);
         pages.update(
                 request.key(),
                 Objects.requireNonNull(request.level()),
@@ -106,7 +108,8 @@ public final class ViewCoordinator {
                 });
     }
 
-    private void moveDeadLetters(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
+    private void moveDeadLetters(
+            ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
         Key source = request.key();
         List<ViewElement> elements = request.operation().elements();
         if (elements.isEmpty()
@@ -117,7 +120,7 @@ public final class ViewCoordinator {
             return;
         }
         Key target = new Key(source.cache(), elements.getFirst().name());
-        AtomicExecutor pages = store.newOperation(loop);
+        AtomicExecutor pages = store.newOperation(loop, waits);
         pages.transact(
                 List.of(source, target),
                 Objects.requireNonNull(request.level()),
@@ -141,13 +144,13 @@ public final class ViewCoordinator {
         }
     }
 
-    private void read(ClientRequest.View request, long sinceNanos, Consumer<Result> reply) {
+    private void read(ClientRequest.View request, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
         ClientRequest.Get get = new ClientRequest.Get(
                 request.id(), request.epoch(), request.deadlineNanos(), request.key(), request.level());
-        reader.get(get, sinceNanos, response -> {
+        reader.get(get, sinceNanos, waits, response -> {
             Result root = ((ClientReply.One) response).result();
             if (root instanceof ClientReply.Value value) {
-                AtomicExecutor pages = store.newOperation(loop);
+                AtomicExecutor pages = store.newOperation(loop, waits);
                 ViewFunction function = function(request, pages);
                 pages.read(
                         request.key(),
@@ -178,6 +181,7 @@ public final class ViewCoordinator {
      */
     private final class MessagePoll {
         private final ClientRequest.View request;
+        private final WaitRecorder waits;
         private final Consumer<Result> reply;
 
         @SuppressWarnings("UnnecessaryLambda") // The waiters identify this poll by the instance.
@@ -185,15 +189,21 @@ public final class ViewCoordinator {
 
         private boolean hasReplied;
 
-        MessagePoll(ClientRequest.View request, Consumer<Result> reply) {
+        /** When the first read completed and the intended wait began, on the monotonic clock. */
+        private long blockedSinceNanos;
+
+        MessagePoll(ClientRequest.View request, WaitRecorder waits, Consumer<Result> reply) {
             this.request = request;
+            this.waits = waits;
             this.reply = reply;
         }
 
         void start(long sinceNanos) {
+            blockedSinceNanos = sinceNanos;
             waiters.add(request.operation().type(), List.of(request.key()), wakeUp, 1);
             int waitMillis = Math.clamp(request.operation().parameters().getFirst(), 0, ViewOperation.MAX_WAIT_MILLIS);
-            read(request, sinceNanos, result -> {
+            read(request, sinceNanos, waits, result -> {
+                blockedSinceNanos = clock.monotonicNanos();
                 onRead(result);
                 loop.timers().after(Duration.ofMillis(waitMillis), () -> complete(Elements.of(0)));
             });
@@ -201,7 +211,7 @@ public final class ViewCoordinator {
 
         private void readAgain() {
             if (!hasReplied) {
-                read(request, clock.monotonicNanos(), this::onRead);
+                read(request, clock.monotonicNanos(), WaitRecorder.NONE, this::onRead);
             }
         }
 
@@ -227,6 +237,7 @@ public final class ViewCoordinator {
         private void complete(Result result) {
             if (!hasReplied) {
                 hasReplied = true;
+                waits.addWait(WaitCause.BLOCKED, blockedSinceNanos, clock.monotonicNanos());
                 waiters.remove(request.operation().type(), List.of(request.key()), wakeUp);
                 reply.accept(result);
             }

@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -129,8 +130,13 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                 && operation.isClientWaiting();
     }
 
+    @Override
+    public final WaitRecorder waits() {
+        return operation.waits();
+    }
+
     final Requester requester() {
-        return operation.mayOutliveDeadline() ? this : Requester.UNKNOWN;
+        return operation.mayOutliveDeadline() ? this : Requester.unknown(waits());
     }
 
     private void fail(Failure failure) {
@@ -378,7 +384,8 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             if (!isSlow) {
                 return runOnce(view);
             }
-            return CompletableFuture.supplyAsync(() -> runOnWorker(view), operation.workers())
+            return CompletableFuture.supplyAsync(
+                            () -> runOnWorker(view), waits().queueingIn(operation.workers(), operation::nowNanos))
                     .thenCompose(Function.identity());
         }
 

@@ -4,6 +4,7 @@ import io.murmur.cluster.Loop;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
@@ -27,11 +28,16 @@ public interface AtomicBackend {
     boolean isFull(Key key);
 
     /** Runs an internal request whose keys are all in the slot of {@code key}. The callback runs on any event loop. */
-    void call(Key key, ClientRequest request, Consumer<ClientReply> callback);
+    void call(Key key, ClientRequest request, WaitRecorder waits, Consumer<ClientReply> callback);
 
     /** Runs an internal atomic operation. The callback runs on any event loop. */
     <R> void step(
-            Key key, Consistency level, long deadlineNanos, UpdateFunction<R> step, Consumer<CasOutcome<R>> callback);
+            Key key,
+            Consistency level,
+            long deadlineNanos,
+            UpdateFunction<R> step,
+            WaitRecorder waits,
+            Consumer<CasOutcome<R>> callback);
 
     /** Runs a client's request. The callback runs on {@code callerLoop}. */
     <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback);

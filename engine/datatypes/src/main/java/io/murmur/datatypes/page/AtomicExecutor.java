@@ -6,6 +6,7 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.DamagedCollectionException;
 import io.murmur.datatypes.tree.MissingPages;
@@ -63,6 +64,7 @@ public final class AtomicExecutor implements PageSource {
 
     private final PageStore store;
     private final Executor loop;
+    private final WaitRecorder waits;
     private @Nullable Caller caller;
     private @Nullable PinnedPages pinned;
     private @Nullable FreshIds ids;
@@ -84,9 +86,10 @@ public final class AtomicExecutor implements PageSource {
         Workers workers();
     }
 
-    AtomicExecutor(PageStore store, Executor loop) {
+    AtomicExecutor(PageStore store, Executor loop, WaitRecorder waits) {
         this.store = store;
         this.loop = loop;
+        this.waits = waits;
     }
 
     /**
@@ -374,6 +377,10 @@ public final class AtomicExecutor implements PageSource {
         return loop;
     }
 
+    WaitRecorder waits() {
+        return waits;
+    }
+
     Workers workers() {
         return caller == null ? loop::execute : caller.workers();
     }
@@ -425,7 +432,7 @@ public final class AtomicExecutor implements PageSource {
     }
 
     PageRequests requests(long deadlineNanos) {
-        return new PageRequests(store, loop, deadlineNanos);
+        return new PageRequests(store, loop, deadlineNanos, waits);
     }
 
     PinnedPages pinned() {

@@ -2,6 +2,7 @@ package io.murmur.datatypes.page;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.PageWalk;
 import io.murmur.datatypes.tree.StoredRoot;
@@ -141,6 +142,6 @@ final class FallbackResolver {
 
     private PageRequests requests(Key key) {
         long deadlineNanos = store.clock().monotonicNanos() + TIMEOUT.toNanos();
-        return new PageRequests(store, store.cluster().loopOf(key), deadlineNanos);
+        return new PageRequests(store, store.cluster().loopOf(key), deadlineNanos, WaitRecorder.NONE);
     }
 }

@@ -3,6 +3,7 @@ package io.murmur.datatypes.page;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.murmur.cluster.Loop;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.InlinePage;
 import io.murmur.datatypes.tree.Page;
@@ -69,7 +70,7 @@ final class PageFlusher {
 
     private void flushNewest(Target target) {
         StoredRoot newest = Objects.requireNonNull(newestRoots.remove(target));
-        var unused = flush(target.key, target.serial, newest.inline());
+        var unused = flush(target.key, target.serial, newest.inline(), WaitRecorder.NONE);
     }
 
     /**
@@ -100,14 +101,14 @@ final class PageFlusher {
     }
 
     /** Writes pages of a collection that has a committed root. The future completes on the key's event loop. */
-    CompletableFuture<Void> flush(Key key, Consistency serial, List<InlinePage> pages) {
+    CompletableFuture<Void> flush(Key key, Consistency serial, List<InlinePage> pages, WaitRecorder waits) {
         if (pages.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
         Target target = new Target(key, pages.getFirst().name().collection(), serial);
         return CompletableFuture.completedFuture(pages)
                 .thenComposeAsync(
-                        all -> flushes.computeIfAbsent(target, Flush::new).add(all),
+                        all -> flushes.computeIfAbsent(target, Flush::new).add(all, waits),
                         store.cluster().loopOf(key)::run);
     }
 
@@ -125,7 +126,7 @@ final class PageFlusher {
             loop.timers().after(IDLE_TIME, this::endIfIdle);
         }
 
-        CompletableFuture<Void> add(List<InlinePage> pages) {
+        CompletableFuture<Void> add(List<InlinePage> pages, WaitRecorder waits) {
             lastUseNanos = store.clock().monotonicNanos();
             inFlight.values().removeIf(CompletableFuture::isDone);
             PageQuorum quorum = store.quorum(target.serial);
@@ -135,7 +136,7 @@ final class PageFlusher {
                     .map(InlinePage::toPage)
                     .toList();
             if (!unwritten.isEmpty()) {
-                CompletableFuture<Void> written = write(unwritten);
+                CompletableFuture<Void> written = write(unwritten, waits);
                 unwritten.forEach(page -> inFlight.put(page.name(), written));
             }
             return CompletableFuture.allOf(pages.stream()
@@ -145,8 +146,8 @@ final class PageFlusher {
                     .toArray(CompletableFuture<?>[]::new));
         }
 
-        private CompletableFuture<Void> write(List<Page> pages) {
-            PageRequests requests = PageRequests.inBackground(store, loop);
+        private CompletableFuture<Void> write(List<Page> pages, WaitRecorder waits) {
+            PageRequests requests = PageRequests.inBackground(store, loop).withWaits(waits);
             if (owner == null || owner.isCompletedExceptionally()) {
                 owner = requests.updateOwner(
                         target.key, target.id, target.serial, new OwnerRecord.Create(target.key, Duration.ZERO));

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.common.collect.Lists;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageName;
@@ -33,7 +34,7 @@ import java.util.function.Function;
  * Reads and writes pages and owner records with a common deadline. Futures complete on the given event loop, and fail
  * with a {@link PageException}. The pages of one call must belong to one collection.
  */
-record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
+record PageRequests(PageStore store, Executor loop, long deadlineNanos, WaitRecorder waits) {
     /** Maximum number of pages in one request. */
     static final int MAX_BATCH = 256;
 
@@ -49,7 +50,12 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     /** Returns requests for which no client waits. */
     static PageRequests inBackground(PageStore store, Executor loop) {
-        return new PageRequests(store, loop, store.clock().monotonicNanos() + BACKGROUND_TIMEOUT.toNanos());
+        return new PageRequests(
+                store, loop, store.clock().monotonicNanos() + BACKGROUND_TIMEOUT.toNanos(), WaitRecorder.NONE);
+    }
+
+    PageRequests withWaits(WaitRecorder recorder) {
+        return new PageRequests(store, loop, deadlineNanos, recorder);
     }
 
     Duration remainingTime() {
@@ -154,7 +160,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
             store.largeFetches().onFinished();
             results.complete(((ClientReply.Many) reply).results());
         });
-        store.largeFetches().submit(() -> store.cluster().call(keys.getFirst(), request, onReply));
+        waits.queueingIn(store.largeFetches()::submit, store.clock()::monotonicNanos)
+                .execute(() -> store.cluster().call(keys.getFirst(), request, waits, onReply));
         return results;
     }
 
@@ -256,7 +263,8 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
 
     <R> CompletableFuture<R> step(Key key, Consistency level, UpdateFunction<R> step) {
         CompletableFuture<CasOutcome<R>> reply = new CompletableFuture<>();
-        store.cluster().step(key, level, deadlineNanos, step, outcome -> loop.execute(() -> reply.complete(outcome)));
+        store.cluster()
+                .step(key, level, deadlineNanos, step, waits, outcome -> loop.execute(() -> reply.complete(outcome)));
         return reply.thenApply(outcome -> switch (outcome) {
             case CasOutcome.Done<R> done -> done.result();
             case CasOutcome.Failed<R> failed -> throw new PageException(failed.failure());
@@ -268,7 +276,7 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
             Function<PageRequests, CompletableFuture<T>> inAllRegions,
             Function<PageRequests, CompletableFuture<T>> otherwise) {
         PageRequests first =
-                new PageRequests(store, loop, deadlineNanos - remainingTime().toNanos() / 2);
+                new PageRequests(store, loop, deadlineNanos - remainingTime().toNanos() / 2, waits);
         return inAllRegions.apply(first).exceptionallyCompose(failure -> otherwise.apply(this));
     }
 
@@ -278,6 +286,7 @@ record PageRequests(PageStore store, Executor loop, long deadlineNanos) {
                 .call(
                         key,
                         request,
+                        waits,
                         reply -> loop.execute(() -> results.complete(((ClientReply.Many) reply).results())));
         return results;
     }

@@ -3,6 +3,7 @@ package io.murmur.datatypes.page;
 import com.google.common.hash.Hashing;
 import com.google.common.util.concurrent.AtomicLongMap;
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.TreeShape;
@@ -56,8 +57,13 @@ public final class PageStore {
     }
 
     /** Creates the page access of one command, whose callbacks run on {@code callerLoop}. */
+    public AtomicExecutor newOperation(Executor callerLoop, WaitRecorder waits) {
+        return new AtomicExecutor(this, callerLoop, waits);
+    }
+
+    /** Creates the page access of a task whose waits are not recorded. */
     public AtomicExecutor newOperation(Executor callerLoop) {
-        return new AtomicExecutor(this, callerLoop);
+        return newOperation(callerLoop, WaitRecorder.NONE);
     }
 
     /** Returns the observer through which the storage of each shard fills the page cache. */
@@ -84,7 +90,8 @@ public final class PageStore {
         List<PageName> claimed = names.stream()
                 .filter(name -> cache.get(name) == null && readingAhead.add(name))
                 .toList();
-        var unused = requests.read(cacheName, claimed, cache::put, () -> false)
+        var unused = requests.withWaits(WaitRecorder.NONE)
+                .read(cacheName, claimed, cache::put, () -> false)
                 .whenComplete((done, thrown) -> claimed.forEach(readingAhead::remove));
     }
 

@@ -282,7 +282,7 @@ final class RootAdmission {
 
     private CompletableFuture<Void> flush(Placed committed, List<InlinePage> pages) {
         return store.flusher()
-                .flush(committed.key, level, pages)
+                .flush(committed.key, level, pages, operation.waits())
                 .thenRunAsync(() -> pages.forEach(page -> written.add(page.name())), operation.loop());
     }
 

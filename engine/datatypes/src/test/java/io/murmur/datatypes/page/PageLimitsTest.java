@@ -11,6 +11,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.datatypes.tree.PageName;
@@ -226,7 +227,7 @@ class PageLimitsTest {
         }
 
         @Override
-        public void call(Key key, ClientRequest request, Consumer<ClientReply> callback) {
+        public void call(Key key, ClientRequest request, WaitRecorder waits, Consumer<ClientReply> callback) {
             if (request instanceof ClientRequest.GetAll get) {
                 ClientReply.Result page = new ClientReply.Value(
                         new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(PAGE)), null, 1, List.of());
@@ -243,6 +244,7 @@ class PageLimitsTest {
                 Consistency level,
                 long deadlineNanos,
                 UpdateFunction<R> step,
+                WaitRecorder waits,
                 Consumer<CasOutcome<R>> callback) {
             writes.add(step);
         }

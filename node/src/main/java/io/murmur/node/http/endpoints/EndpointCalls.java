@@ -1,5 +1,6 @@
 package io.murmur.node.http.endpoints;
 
+import io.murmur.cluster.Requester;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
@@ -27,7 +28,12 @@ final class EndpointCalls {
         CompletableFuture<ClientReply> reply = new CompletableFuture<>();
         long now = node.clock().monotonicNanos();
         node.engine()
-                .callWithWholeStrings(request.apply(now + TIMEOUT.toNanos()), now, node.httpLoop(), reply::complete);
+                .callWithWholeStrings(
+                        request.apply(now + TIMEOUT.toNanos()),
+                        now,
+                        Requester.UNKNOWN,
+                        node.httpLoop(),
+                        reply::complete);
         return reply.thenApplyAsync(
                 received -> received instanceof ClientReply.Many many
                         ? many.results()

@@ -113,6 +113,10 @@ final class Metrics implements HttpEndpointGroup {
         Scrape scrape = new Scrape();
         requests(scrape, samples);
         quorum(scrape, samples);
+        scrape.counter(
+                "murmur_slow_requests_total",
+                "Requests of Redis and Java clients that entered the slow log.",
+                node.slowLog().total());
         hints(scrape, samples);
         sync(scrape, samples);
         health(scrape, nodeSample.health());
@@ -306,10 +310,7 @@ final class Metrics implements HttpEndpointGroup {
         series.counter("murmur_writes_failed_total", "Keys whose write failed.", QuorumCounter.WRITES_FAILED);
         series.counter(
                 "murmur_digest_mismatches_total", "Reads whose replicas disagreed.", QuorumCounter.DIGEST_MISMATCHES);
-        series.counter(
-                "murmur_slow_requests_total",
-                "Keys read or written that took slow-request-threshold or longer.",
-                QuorumCounter.SLOW_CALLS);
+
         series.counter("murmur_read_repairs_total", "Read repairs sent to stale replicas.", QuorumCounter.REPAIRS);
         series.counter(
                 "murmur_shared_repairs_total",

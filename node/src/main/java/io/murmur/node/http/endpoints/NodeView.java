@@ -16,6 +16,7 @@ import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.server.RespServer;
 import io.murmur.security.Security;
 import io.murmur.storage.ReplicaStore;
@@ -66,6 +67,9 @@ public interface NodeView {
 
     /** Returns the service that asks all nodes a question. */
     ClusterInspector inspector();
+
+    /** Returns the log of the slow requests that this node has coordinated. */
+    SlowLog slowLog();
 
     /** Returns the readiness check. */
     Readiness readiness();

@@ -18,10 +18,15 @@ final class TraceJson {
 
     /** Adds a trace to the JSON object. Nodes that are not in {@code ring} are shown by id. */
     static void write(ObjectNode json, Trace trace, @Nullable Ring ring, KeyNames keys) {
-        json.put("kind", RepairJson.label(trace.kind()));
         if (keys.write(json, trace.key()).has("key")) {
             json.put("slot", trace.key().slot());
         }
+        writeWithoutKey(json, trace, ring);
+    }
+
+    /** Like {@link #write}, but omits the key. The messages of failures may still quote it. */
+    static void writeWithoutKey(ObjectNode json, Trace trace, @Nullable Ring ring) {
+        json.put("kind", RepairJson.label(trace.kind()));
         json.put("partition", trace.partition());
         json.put("coordinator", Ring.nameOf(ring, trace.coordinator()));
         json.put("level", trace.level().toString());

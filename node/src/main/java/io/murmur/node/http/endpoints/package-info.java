@@ -13,7 +13,8 @@
  *   <li>{@link io.murmur.node.http.endpoints.InspectEndpoints}, {@link io.murmur.node.http.endpoints.KeyEndpoint}:
  *       questions about the data of all nodes, and the details of one key.
  *   <li>{@link io.murmur.node.http.endpoints.BackupEndpoints}: snapshots for backups.
- *   <li>{@link io.murmur.node.http.endpoints.RequestEndpoints}: traces of slow requests.
+ *   <li>{@link io.murmur.node.http.endpoints.RequestEndpoints}: traces of the requests in flight.
+ *   <li>{@link io.murmur.node.http.endpoints.SlowRequestsQuery}: the slow logs of all nodes.
  *   <li>{@link io.murmur.node.http.endpoints.Metrics}: Prometheus metrics.
  *   <li>{@link io.murmur.node.http.endpoints.HealthEndpoints}, {@link io.murmur.node.http.endpoints.ProcessEndpoints},
  *       {@link io.murmur.node.http.endpoints.ConfigEndpoints},

@@ -1,6 +1,7 @@
 package io.murmur.redis.backend;
 
 import io.murmur.cluster.Requester;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Consistency;
@@ -43,7 +44,7 @@ public interface DataBackend {
     void prefetch(List<Key> keys);
 
     /** Returns a new operation, through which one command changes keys atomically and reads large collections. */
-    AtomicExecutor newOperation(Executor callerLoop);
+    AtomicExecutor newOperation(Executor callerLoop, WaitRecorder waits);
 
     /** Returns the queues in which commands wait for a key to change. */
     KeyWaiters waiters();
@@ -81,10 +82,12 @@ public interface DataBackend {
             @Nullable Consistency level,
             long deadlineNanos,
             byte @Nullable [] pattern,
-            KeyKind kind) {}
+            KeyKind kind,
+            WaitRecorder waits) {}
 
     /** A request for the number of keys in some slots. See {@link KeyQuery} for the components. */
-    record CountQuery(String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {}
+    record CountQuery(
+            String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos, WaitRecorder waits) {}
 
     /**
      * A page of keys.

@@ -61,7 +61,6 @@ public interface NodeInfo {
      * @param release the version of Murmur
      * @param host the address that the node listens on
      * @param data the data directory
-     * @param slowThreshold the initial threshold of the slow log
      */
     record Profile(
             NodeId id,
@@ -73,8 +72,7 @@ public interface NodeInfo {
             int shards,
             Limits limits,
             Duration readTimeout,
-            Duration writeTimeout,
-            Duration slowThreshold) {}
+            Duration writeTimeout) {}
 
     /**
      * An estimate of the keys of one cache.

@@ -264,7 +264,7 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     AtomicExecutor newOperation(CommandCall call) {
-        AtomicExecutor operation = data.newOperation(call.session().loop());
+        AtomicExecutor operation = data.newOperation(call.session().loop(), call.waits());
         operation.runFor(call);
         return operation;
     }
@@ -617,7 +617,8 @@ public final class ClusterKeyspace implements Keyspace {
                 call.cache().name(),
                 slots,
                 call.levels().read(),
-                call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS));
+                call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
+                call.waits());
         data.countKeys(
                 query,
                 call.session().loop(),
@@ -641,7 +642,8 @@ public final class ClusterKeyspace implements Keyspace {
                 call.levels().read(),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
                 pattern,
-                call.keyKind());
+                call.keyKind(),
+                call.waits());
         data.listKeys(
                 query,
                 call.session().loop(),

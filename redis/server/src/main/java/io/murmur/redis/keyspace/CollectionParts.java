@@ -1,5 +1,6 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.Page;
@@ -132,14 +133,14 @@ public final class CollectionParts<C extends StoredCollection> implements Reply.
     }
 
     @Override
-    public void next(Consumer<Reply> callback) {
+    public void next(WaitRecorder waits, Consumer<Reply> callback) {
         Reply ready = first;
         if (ready != null) {
             first = null;
             callback.accept(ready);
             return;
         }
-        CommandCall call = command.afterReply(callback);
+        CommandCall call = command.afterReply(callback).recordWaitsIn(waits);
         call.runStep(() -> keyspace.readPages(call, () -> readNext(call), part -> {
             position += part.length();
             lastLength = part.length();

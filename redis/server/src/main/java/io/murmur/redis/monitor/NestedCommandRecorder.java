@@ -1,5 +1,6 @@
 package io.murmur.redis.monitor;
 
+import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.ClientSession;
@@ -64,7 +65,9 @@ final class NestedCommandRecorder implements CommandRecorder {
                     .publish(
                             each.command,
                             each.isFromScript ? "lua" : session.connection().address());
-            observer.onCompleted(each.command, session, each.durationNanos);
+            if (observer.slowLog().isSlow(each.durationNanos)) {
+                observer.slowLog().add(SlowRequest.of(each.command, session), RequestTimes.of(each.durationNanos));
+            }
             if (!each.isFromScript) {
                 observer.hotKeys().add(each.command, each.durationNanos, each.netBytes);
             }

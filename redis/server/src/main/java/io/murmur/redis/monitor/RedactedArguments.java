@@ -7,14 +7,16 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Redacts user names and passwords from command arguments for {@code SLOWLOG} and {@code MONITOR}. */
 final class RedactedArguments {
 
     private static final byte[] REDACTED = "(redacted)".getBytes(US_ASCII);
-    private static final Set<String> SECRET_SETTINGS = Set.of("requirepass", "masterauth", "masteruser");
+
+    /** Matches the secret settings of Redis and Valkey, such as {@code requirepass}, even if Murmur rejects them. */
+    private static final Pattern SECRET_SETTING =
+            Pattern.compile("pass|auth|(master|primary)user", Pattern.CASE_INSENSITIVE);
 
     private RedactedArguments() {}
 
@@ -32,18 +34,20 @@ final class RedactedArguments {
         };
     }
 
+    /** Redacts the two arguments after each AUTH, because a client name may be "auth" too, or the version be missing. */
     private static List<byte[]> ofHello(CommandRequest request) {
+        List<byte[]> arguments = new ArrayList<>(request.arguments(0));
         for (int index = 2; index < request.size(); index++) {
-            if (request.is(index, "auth")) {
-                return redact(request, index + 1, Math.min(index + 3, request.size()));
+            if (request.is(index - 1, "auth") || request.is(index - 2, "auth")) {
+                arguments.set(index, REDACTED);
             }
         }
-        return request.arguments(0);
+        return arguments;
     }
 
     private static List<byte[]> ofConfig(CommandRequest request) {
-        for (int index = 2; index + 1 < request.size(); index += 2) {
-            if (SECRET_SETTINGS.contains(request.text(index).toLowerCase(Locale.ROOT))) {
+        for (int index = 2; index + 1 < request.size(); index++) {
+            if (SECRET_SETTING.matcher(request.text(index)).find()) {
                 return redact(request, index + 1, request.size());
             }
         }

@@ -1,70 +1,115 @@
 package io.murmur.redis.monitor;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.murmur.redis.session.ClientSession;
+import io.murmur.cluster.timing.RequestTimes;
+import io.murmur.protocol.Trace;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the entries of {@code SLOWLOG}, with truncated arguments, up to the configured length and at most 8 MiB.
- * Thread-safe.
+ * The slow log of a node, for the requests of both Redis and Java clients (decision 0013). It serves {@code SLOWLOG} and
+ * {@code /requests/slow}, and feeds the {@link LatencyMonitor}. Keeps the latest entries, up to the configured length
+ * and at most 8 MiB. A fast request costs one comparison. Thread-safe.
  */
 public final class SlowLog {
 
-    /** Maximum number of arguments per entry, as in Redis. If there are more, the last states how many were omitted. */
-    private static final int MAX_ARGUMENTS = 32;
-
-    private static final int MAX_ARGUMENT_BYTES = 128;
     private static final long MAX_BYTES = 8 << 20;
+    private static final long NEVER = Long.MAX_VALUE;
 
-    /** Estimated heap overhead per entry and per argument, in bytes. */
-    private static final int OVERHEAD = 64;
+    /** Estimated size of one step of a trace, on the heap or as JSON. */
+    private static final int STEP_BYTES = 256;
 
     /**
-     * One slow command.
+     * One slow request.
      *
      * @param id unique since the node started
-     * @param micros the duration of the command
-     * @param client the name set with {@code CLIENT SETNAME}
+     * @param unixMillis when the request ended
+     * @param bytes the estimated size
      */
-    public record SlowCommand(
-            long id, long unixSeconds, long micros, List<byte[]> arguments, String address, String client) {
+    public record Entry(long id, long unixMillis, SlowRequest request, RequestTimes times, long bytes) {}
 
-        private long bytes() {
-            return OVERHEAD
-                    + address.length()
-                    + client.length()
-                    + arguments.stream()
-                            .mapToLong(argument -> OVERHEAD + argument.length)
-                            .sum();
-        }
-    }
-
-    private final Deque<SlowCommand> entries = new ArrayDeque<>();
+    private final LatencyMonitor latencies = new LatencyMonitor();
+    private final Deque<Entry> entries = new ArrayDeque<>();
     private long nextId;
     private long bytes;
     private long maxLength = 128;
+    private long thresholdMicros;
+    private long spikeMillis;
+    private volatile long thresholdNanos;
 
-    /**
-     * Adds a command, and drops the oldest entries if the log is full.
-     *
-     * @param arguments the command's arguments, with secrets redacted
-     */
-    synchronized void add(long unixSeconds, long micros, List<byte[]> arguments, ClientSession session) {
-        SlowCommand entry = new SlowCommand(
-                nextId++,
-                unixSeconds,
-                micros,
-                truncated(arguments),
-                session.connection().address(),
-                session.name());
-        entries.addFirst(entry);
-        bytes += entry.bytes();
-        trim();
+    /** The lower of the two thresholds. */
+    private volatile long minThresholdNanos;
+
+    /** Creates an empty log for the requests that take at least {@code threshold}. */
+    public SlowLog(Duration threshold) {
+        thresholdMicros(TimeUnit.MICROSECONDS.convert(threshold));
+    }
+
+    public LatencyMonitor latencies() {
+        return latencies;
+    }
+
+    /** Returns the threshold of the log in microseconds; negative if the log is disabled. */
+    public synchronized long thresholdMicros() {
+        return thresholdMicros;
+    }
+
+    /** Sets the threshold of the log in microseconds. A negative value disables the log. */
+    public synchronized void thresholdMicros(long micros) {
+        thresholdMicros = micros;
+        updateThresholds();
+    }
+
+    /** Returns the threshold of the log in nanoseconds, or {@link Long#MAX_VALUE} if the log is disabled. */
+    public long thresholdNanos() {
+        return thresholdNanos;
+    }
+
+    /** Returns the latency monitor threshold in milliseconds; 0 if the monitor is disabled. */
+    public synchronized long spikeMillis() {
+        return spikeMillis;
+    }
+
+    /** Sets the latency monitor threshold in milliseconds. 0 disables the monitor. */
+    public synchronized void spikeMillis(long millis) {
+        spikeMillis = millis;
+        updateThresholds();
+    }
+
+    private void updateThresholds() {
+        long logNanos = thresholdMicros < 0 ? NEVER : TimeUnit.MICROSECONDS.toNanos(thresholdMicros);
+        thresholdNanos = logNanos;
+        minThresholdNanos = Math.min(logNanos, spikeMillis == 0 ? NEVER : TimeUnit.MILLISECONDS.toNanos(spikeMillis));
+    }
+
+    /** Returns whether a request of this duration reaches the threshold of the log or of the latency monitor. */
+    public boolean isSlow(long durationNanos) {
+        return durationNanos >= minThresholdNanos;
+    }
+
+    /** Adds a request to the log and the latency monitor, if it reaches their thresholds. */
+    public synchronized void add(SlowRequest request, RequestTimes times) {
+        long unixMillis = System.currentTimeMillis();
+        if (times.nanos() >= thresholdNanos) {
+            Entry entry = new Entry(nextId++, unixMillis, request, times, request.bytes() + bytesOf(times.trace()));
+            entries.addFirst(entry);
+            bytes += entry.bytes();
+            trim();
+        }
+        long millis = TimeUnit.NANOSECONDS.toMillis(times.nanos());
+        if (spikeMillis > 0 && millis >= spikeMillis) {
+            latencies.add(
+                    request.isFast() ? "fast-command" : "command", TimeUnit.MILLISECONDS.toSeconds(unixMillis), millis);
+        }
+    }
+
+    private static long bytesOf(@Nullable Trace trace) {
+        return trace == null
+                ? 0
+                : trace.key().bytes().length + (long) STEP_BYTES * trace.steps().size();
     }
 
     private void trim() {
@@ -73,35 +118,18 @@ public final class SlowLog {
         }
     }
 
-    private static List<byte[]> truncated(List<byte[]> arguments) {
-        List<byte[]> result = new ArrayList<>();
-        int limit = arguments.size() > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : arguments.size();
-        for (byte[] argument : arguments.subList(0, limit)) {
-            result.add(truncated(argument));
-        }
-        if (limit < arguments.size()) {
-            result.add(("... (" + (arguments.size() - limit) + " more arguments)").getBytes(UTF_8));
-        }
-        return result;
-    }
-
-    private static byte[] truncated(byte[] argument) {
-        if (argument.length <= MAX_ARGUMENT_BYTES) {
-            return argument;
-        }
-        byte[] rest = ("... (" + (argument.length - MAX_ARGUMENT_BYTES) + " more bytes)").getBytes(UTF_8);
-        byte[] truncated = Arrays.copyOf(argument, MAX_ARGUMENT_BYTES + rest.length);
-        System.arraycopy(rest, 0, truncated, MAX_ARGUMENT_BYTES, rest.length);
-        return truncated;
-    }
-
     /** Returns the latest entries, the newest first. */
-    public synchronized List<SlowCommand> latest(long limit) {
+    public synchronized List<Entry> latest(long limit) {
         return entries.stream().limit(limit).toList();
     }
 
     public synchronized int length() {
         return entries.size();
+    }
+
+    /** Returns the number of slow requests since the node started, including those that are no longer listed. */
+    public synchronized long total() {
+        return nextId;
     }
 
     public synchronized void clear() {

@@ -82,10 +82,11 @@ public final class Statistics {
     private final LongAdder bytesIn = new LongAdder();
     private final LongAdder bytesOut = new LongAdder();
     private final LongAdder malformed = new LongAdder();
-    private final CommandObserver observer = new CommandObserver();
+    private final CommandObserver observer;
     private final Throughput throughput = new Throughput();
 
-    public Statistics(Commands commands) {
+    public Statistics(Commands commands, SlowLog slowLog) {
+        this.observer = new CommandObserver(slowLog);
         commands.allWithSubcommands().forEach(command -> byCommand.put(command, new CommandStats()));
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.redis.resp;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
@@ -118,7 +119,7 @@ public sealed interface Reply {
         boolean hasNext();
 
         /** Passes the next part, or else a {@link Failed}, to the callback. The first part is available immediately. */
-        void next(Consumer<Reply> callback);
+        void next(WaitRecorder waits, Consumer<Reply> callback);
 
         /** Keeps the remaining parts readable for about a minute. Call it within seconds, and then regularly. */
         void retain();

@@ -1,6 +1,7 @@
 package io.murmur.redis.server;
 
 import io.murmur.cluster.Requester;
+import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.ClusterErrors;
@@ -98,7 +99,7 @@ final class CommandBatch {
 
     void add(ResolvedCommand command, PendingCommand pending) {
         pending.markBatched();
-        members.add(new Member(command, pending, new CommandCall(command, session, pending)));
+        members.add(new Member(command, pending, new CommandCall(command, session, pending).recordWaitsIn(pending)));
         bytes += command.request().bytes();
         isExclusive |= command.isExclusive();
         hasAtomicCommand |= isAtomic(command.command());
@@ -139,22 +140,23 @@ final class CommandBatch {
             complete(Collections.nCopies(members.size(), ABANDONED));
             return;
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = nanoTime.getAsLong();
         if (unbatched == 0 && members.size() >= (hasAtomicCommand ? 2 : MIN_PLAIN_COMMANDS)) {
-            members.forEach(member -> member.pending().setStartNanos(nowNanos));
-            new SharedTransaction(List.copyOf(members)).start();
+            RequestTimer timer = new RequestTimer(nowNanos);
+            members.forEach(member -> member.pending().startInBatch(nowNanos, timer));
+            new SharedTransaction(List.copyOf(members), timer).start();
             return;
         }
         unbatched = Math.max(0, unbatched - 1);
         Member first = members.getFirst();
-        first.pending().setStartNanos(nowNanos);
+        first.pending().startInBatch(nowNanos, null);
         runAlone(first);
     }
 
     private void runAlone(Member member) {
         CommandCall call = member.call().child(reply -> {
             if (MemoryWait.shouldRetry(session, reply, member.pending().startNanos())) {
-                MemoryWait.schedule(session, () -> runAlone(member), () -> complete(List.of(reply)));
+                MemoryWait.schedule(session, member.pending(), () -> runAlone(member), () -> complete(List.of(reply)));
             } else {
                 complete(List.of(reply));
             }
@@ -182,10 +184,10 @@ final class CommandBatch {
         private volatile long limitNanos = MAX_RUN_NANOS;
         private volatile boolean hasUndeclaredKey;
 
-        SharedTransaction(List<Member> candidates) {
+        SharedTransaction(List<Member> candidates, RequestTimer timer) {
             this.candidates = candidates;
             this.size = candidates.size();
-            this.call = new CommandCall(candidates.getFirst().command(), session, this::onFailure);
+            this.call = new CommandCall(candidates.getFirst().command(), session, this::onFailure).recordWaitsIn(timer);
         }
 
         void start() {

@@ -187,7 +187,7 @@ final class CommandPipeline {
             heldBytes -= first.heldBytes();
             Reply reply = first.deliver();
             if (reply != null) {
-                long size = replies.write(reply, session.protocol());
+                long size = replies.write(reply, session.protocol(), first);
                 replySizeEstimate = (int)
                         Math.min(Integer.MAX_VALUE, Math.max(size, replySizeEstimate - (replySizeEstimate >>> 3)));
             }

@@ -8,6 +8,8 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.ResolvedCommand;
+import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +22,12 @@ final class CommandTimer {
     private final CommandObserver observer;
     private final ClientSession session;
     private final HotKeySketch hotKeys;
-    private long lastNanos = System.nanoTime();
+
+    private final SlowCommands slowCommands;
+    private final LongSupplier nanoTime;
+    private long lastNanos;
     /** The last command of the current batch, or null if the batch is empty. */
-    private @Nullable ResolvedCommand lastInBatch;
+    private @Nullable PendingCommand lastInBatch;
 
     private int batchSize;
     private int batchFailures;
@@ -38,7 +43,10 @@ final class CommandTimer {
 
     private boolean isQueued;
 
-    CommandTimer(Statistics statistics, ClientSession session) {
+    CommandTimer(Statistics statistics, ClientSession session, SlowCommands slowCommands, LongSupplier nanoTime) {
+        this.slowCommands = slowCommands;
+        this.nanoTime = nanoTime;
+        this.lastNanos = nanoTime.getAsLong();
         this.statistics = statistics;
         this.observer = statistics.observer();
         this.session = session;
@@ -53,18 +61,21 @@ final class CommandTimer {
     /** Reads the clock and the monitoring settings when the event loop starts processing this connection. */
     void startIteration() {
         readClock();
+        slowCommands.onIteration(lastNanos);
         isMonitored = observer.recordsAll();
         maxBatchSize = isMonitored ? 1 : observer.maxBatchSize();
         tick = observer.currentTick();
     }
 
     private void readClock() {
-        lastNanos = System.nanoTime();
+        lastNanos = nanoTime.getAsLong();
     }
 
     /** Records that a command is about to run or be queued, and returns its start time. */
     long onStarted(ResolvedCommand next) {
-        if (lastInBatch != null && !next.command().equals(lastInBatch.command())) {
+        if (lastInBatch != null
+                && !next.command()
+                        .equals(Objects.requireNonNull(lastInBatch.resolved()).command())) {
             endBatch();
         }
         KeyAccesses.count(next, hotKeys, lastNanos);
@@ -89,36 +100,56 @@ final class CommandTimer {
         if (isMonitored) {
             netBytes = resolved.request().wireBytes() + ReplyWriter.wireBytesOf(reply);
         }
+        boolean isStreamed = SlowCommands.isStreamed(reply);
         if (!command.isInHandler()) {
-            readClock();
-            record(resolved, 1, lastNanos - command.startNanos() - session.takeWaitedNanos(), failures);
+            record(command, 1, elapsedNanos(command), failures, isStreamed);
         } else if (!isQueued) {
-            lastInBatch = resolved;
+            lastInBatch = command;
             batchSize++;
             batchFailures += failures;
-            if (batchSize >= maxBatchSize || observer.currentTick() != tick) {
-                endBatch();
+            if (isStreamed || batchSize >= maxBatchSize || observer.currentTick() != tick) {
+                endBatch(isStreamed);
             }
         }
     }
 
+    /** Records a command whose client has disconnected, possibly because the command was slow. */
+    void onCompletedAfterClose(PendingCommand command) {
+        slowCommands.onCompleted(command, elapsedNanos(command), false);
+    }
+
+    /** Returns the duration of a command that has completed asynchronously, without the time for which it was blocked. */
+    private long elapsedNanos(PendingCommand command) {
+        readClock();
+        long blockedNanos = session.takeWaitedNanos();
+        if (blockedNanos > 0) {
+            slowCommands.resetArrival();
+        }
+        return lastNanos - command.startNanos() - blockedNanos;
+    }
+
     void endBatch() {
-        ResolvedCommand last = lastInBatch;
+        endBatch(false);
+    }
+
+    private void endBatch(boolean isLastStreamed) {
+        PendingCommand last = lastInBatch;
         if (last == null) {
             return;
         }
         long startNanos = lastNanos;
         readClock();
-        record(last, batchSize, lastNanos - startNanos, batchFailures);
+        record(last, batchSize, lastNanos - startNanos, batchFailures, isLastStreamed);
         lastInBatch = null;
         batchSize = 0;
         batchFailures = 0;
         tick = observer.currentTick();
     }
 
-    private void record(ResolvedCommand last, int calls, long durationNanos, int failures) {
+    private void record(PendingCommand pending, int calls, long durationNanos, int failures, boolean isStreamed) {
+        ResolvedCommand last = Objects.requireNonNull(pending.resolved());
         statistics.of(last.command()).record(calls, durationNanos, failures);
-        observer.onCompleted(last, session, durationNanos);
+        slowCommands.onCompleted(pending, durationNanos, isStreamed);
         if (isMonitored) {
             observer.hotKeys().add(last, durationNanos, netBytes);
             publishToMonitors(last, true);

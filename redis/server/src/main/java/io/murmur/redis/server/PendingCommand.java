@@ -1,14 +1,20 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.timing.RequestTimer;
+import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A command in a connection's pipeline, and its reply once there is one. Confined to the connection's event loop. */
-final class PendingCommand implements Consumer<Reply> {
+/**
+ * A command in a connection's pipeline, its waits, and its reply once there is one. Confined to the connection's event
+ * loop, except for recording waits.
+ */
+final class PendingCommand extends RequestTimer implements Consumer<Reply> {
 
     private final @Nullable ResolvedCommand resolved;
     private final boolean isReplyWanted;
@@ -17,6 +23,13 @@ final class PendingCommand implements Consumer<Reply> {
     private final BiConsumer<PendingCommand, Reply> onReply;
     private @Nullable Reply reply;
     private long startNanos;
+    private long arrivalNanos;
+
+    /** The waits of the transaction that the command shares with its batch, or null. */
+    private @Nullable RequestTimer sharedTimer;
+
+    private @Nullable LongConsumer onStreamed;
+
     private long heldBytes;
     private boolean isBatched;
     private boolean isInHandler = true;
@@ -33,9 +46,11 @@ final class PendingCommand implements Consumer<Reply> {
             boolean isReplyWanted,
             long startNanos,
             BiConsumer<PendingCommand, Reply> onReply) {
+        super(startNanos);
         this.resolved = resolved;
         this.isReplyWanted = isReplyWanted;
         this.startNanos = startNanos;
+        this.arrivalNanos = startNanos;
         this.reservedBytes = resolved == null ? 0 : resolved.request().largeArgumentBytes();
         this.onReply = onReply;
         this.task = () -> {};
@@ -43,6 +58,7 @@ final class PendingCommand implements Consumer<Reply> {
 
     /** Creates a pipeline entry that is not a command: it runs {@code task} after all earlier replies. */
     PendingCommand(Runnable task) {
+        super(0);
         this.resolved = null;
         this.isReplyWanted = false;
         this.startNanos = 0;
@@ -67,9 +83,52 @@ final class PendingCommand implements Consumer<Reply> {
         return startNanos;
     }
 
-    /** Sets the start time of a command that has waited in a batch. */
-    void setStartNanos(long nanos) {
+    /**
+     * Starts a command that has waited in a batch.
+     *
+     * @param shared the timer of the batch's transaction, or null if the command runs alone
+     */
+    void startInBatch(long nanos, @Nullable RequestTimer shared) {
         startNanos = nanos;
+        sharedTimer = shared;
+    }
+
+    /** Returns when the command began to wait for its start. */
+    long arrivalNanos() {
+        return arrivalNanos;
+    }
+
+    void setArrivalNanos(long nanos) {
+        arrivalNanos = nanos;
+    }
+
+    /** Returns how long the command waited for its start. */
+    long queuedNanos() {
+        return Math.max(0, startNanos - arrivalNanos);
+    }
+
+    /** Returns the times since the command's start, including the waits of its batch. Call it once, at the end. */
+    RequestTimes finish(long elapsedNanos) {
+        if (sharedTimer != null) {
+            addAll(sharedTimer);
+        }
+        return times(elapsedNanos);
+    }
+
+    /** Sets the callback that receives how long the parts of a streamed reply took to read and send, in nanoseconds. */
+    void whenStreamed(LongConsumer callback) {
+        onStreamed = callback;
+    }
+
+    boolean isStreamed() {
+        return onStreamed != null;
+    }
+
+    /** Reports that the reply has been sent or discarded. */
+    void onReplySent(long elapsedNanos) {
+        if (onStreamed != null) {
+            onStreamed.accept(elapsedNanos);
+        }
     }
 
     void markBatched() {
@@ -115,7 +174,11 @@ final class PendingCommand implements Consumer<Reply> {
     @Nullable
     Reply deliver() {
         task.run();
-        return isReplyWanted || reply instanceof Reply.Series ? reply : null;
+        if (isReplyWanted || reply instanceof Reply.Series) {
+            return reply;
+        }
+        onReplySent(0);
+        return null;
     }
 
     /** Accounts for memory that stays in use until the reply is written. */

@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.RequestDecoder;
@@ -9,6 +10,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A reply that is encoded in steps, so that encoding can pause for the socket. Not thread-safe. */
@@ -17,7 +19,12 @@ final class QueuedReply {
     private static final int SLICE_BYTES = 32 << 10;
 
     private final int protocol;
+
     private final boolean isPush;
+
+    /** The command whose duration includes sending this reply, or null. */
+    private final @Nullable PendingCommand command;
+
     private final List<byte[]> largeStrings = new ArrayList<>(0);
     private final List<Reply.Parts> unfinishedParts = new ArrayList<>(0);
 
@@ -35,8 +42,12 @@ final class QueuedReply {
     private long heapBytes;
     private long bufferedBytes;
 
-    private QueuedReply(Reply reply, int protocol, long heapBytes, boolean isPush) {
+    /** When encoding started, or null while earlier replies are being sent. */
+    private @Nullable Long startNanos;
+
+    private QueuedReply(Reply reply, int protocol, long heapBytes, boolean isPush, @Nullable PendingCommand command) {
         this.isPush = isPush;
+        this.command = command;
         this.protocol = protocol;
         this.heapBytes = heapBytes;
         open.push(List.of(reply).iterator());
@@ -44,13 +55,13 @@ final class QueuedReply {
     }
 
     /** Prepares the reply to a command with an estimated size. */
-    static QueuedReply ofReply(Reply reply, int protocol, long heapBytes) {
-        return new QueuedReply(reply, protocol, heapBytes, false);
+    static QueuedReply ofReply(Reply reply, int protocol, long heapBytes, PendingCommand command) {
+        return new QueuedReply(reply, protocol, heapBytes, false, command.isStreamed() ? command : null);
     }
 
     /** Prepares a push message with an estimated size. */
     static QueuedReply ofPush(Reply message, int protocol, long heapBytes) {
-        return new QueuedReply(message, protocol, heapBytes, true);
+        return new QueuedReply(message, protocol, heapBytes, true, null);
     }
 
     private void inspect(Reply element) {
@@ -73,6 +84,25 @@ final class QueuedReply {
 
     boolean isPush() {
         return isPush;
+    }
+
+    /** Returns the recorder of the waits while this reply is sent. */
+    WaitRecorder waits() {
+        return command == null ? WaitRecorder.NONE : command;
+    }
+
+    /** Notes that this reply is the first in its queue. */
+    void onFirstInQueue(LongSupplier nanoTime) {
+        if (startNanos == null) {
+            startNanos = nanoTime.getAsLong();
+        }
+    }
+
+    /** Reports that this reply has been encoded completely, or has been discarded. */
+    void onEnd(long nowNanos) {
+        if (command != null) {
+            command.onReplySent(startNanos == null ? 0 : nowNanos - startNanos);
+        }
     }
 
     /** Returns the bytes that count towards the {@link ReplyBudget}: those that are not {@link #bufferedBytes}. */

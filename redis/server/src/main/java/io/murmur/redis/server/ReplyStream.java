@@ -1,5 +1,7 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
@@ -103,6 +105,9 @@ final class ReplyStream {
     /** When encoding last started or resumed, from {@link #nanoTime}. */
     private long progressNanos;
 
+    /** When the current wait for the socket began, from {@link #nanoTime}. */
+    private long socketWaitNanos;
+
     /**
      * Creates the output of a connection.
      *
@@ -153,15 +158,20 @@ final class ReplyStream {
     }
 
     /** Sends a reply, and returns its approximate size in bytes. */
-    long write(Reply reply, int protocol) {
+    long write(Reply reply, int protocol, PendingCommand command) {
         long heapBytes = ReplyWriter.bytesOf(reply);
         if (queue.isEmpty() && heapBytes <= RequestDecoder.LARGE_VALUE_BYTES) {
             long before = writer.bytes();
             writer.write(reply, protocol);
             return writer.bytes() - before;
         }
-        enqueue(QueuedReply.ofReply(reply, protocol, heapBytes));
+        enqueue(QueuedReply.ofReply(reply, protocol, heapBytes, command));
         return heapBytes;
+    }
+
+    /** Sends an error to a client that has sent no command. */
+    void writeError(String error) {
+        writer.write(new Reply.Failed(error), 2);
     }
 
     /** Sends a push message, or disconnects the client if its output buffer exceeds the limit. */
@@ -220,6 +230,7 @@ final class ReplyStream {
         long yieldAtBytes = writer.bytes() + YIELD_BYTES;
         while (!queue.isEmpty()) {
             QueuedReply first = queue.element();
+            first.onFirstInQueue(nanoTime);
             if (writer.bytes() - bytesAccepted >= WINDOW_BYTES) {
                 if (!flushWindow()) {
                     return false;
@@ -255,10 +266,11 @@ final class ReplyStream {
             return true;
         }
         isWaitingForSocket = true;
+        socketWaitNanos = nanoTime.getAsLong();
         listener.onOutputChanged();
         write.addListener(done -> {
             if (done.isSuccess()) {
-                isWaitingForSocket = false;
+                endSocketWait();
                 listener.onOutputChanged();
                 resumeLater();
             }
@@ -266,8 +278,17 @@ final class ReplyStream {
         return false;
     }
 
+    /** Ends a wait for the client to read, which does not make the reply's command slow. */
+    private void endSocketWait() {
+        if (isWaitingForSocket && !queue.isEmpty()) {
+            queue.element().waits().addWait(WaitCause.BLOCKED, socketWaitNanos, nanoTime.getAsLong());
+        }
+        isWaitingForSocket = false;
+    }
+
     private void dequeue() {
         QueuedReply sent = queue.remove();
+        sent.onEnd(nanoTime.getAsLong());
         budget.add(-sent.budgetBytes());
         pushBytes -= sent.isPush() ? sent.heapBytes() : 0;
         if (sent.bufferedBytes() > 0) {
@@ -282,10 +303,14 @@ final class ReplyStream {
         if (isClosed) {
             return;
         }
-        parts.next(part -> {
+        parts.next(reply.waits(), part -> {
             budget.releaseReservation();
             if (ClusterErrors.isTransientWithoutEffect(part)) {
-                channel.eventLoop().schedule(() -> readPart(reply, parts), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                channel.eventLoop()
+                        .schedule(
+                                reply.waits().afterWait(WaitCause.QUEUE, nanoTime, () -> readPart(reply, parts)),
+                                RETRY_MILLIS,
+                                TimeUnit.MILLISECONDS);
             } else if (part instanceof Reply.Failed failed) {
                 disconnect("the rest of its reply cannot be read: " + failed.text());
             } else if (!isClosed) {
@@ -299,7 +324,9 @@ final class ReplyStream {
 
     /** Unlike {@code execute}, a scheduled task lets the event loop poll its sockets first. */
     private void resumeLater() {
-        channel.eventLoop().schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+        WaitRecorder waits =
+                queue.isEmpty() ? WaitRecorder.NONE : queue.element().waits();
+        channel.eventLoop().schedule(waits.afterWait(WaitCause.QUEUE, nanoTime, this::resume), 0, TimeUnit.NANOSECONDS);
     }
 
     private void resume() {
@@ -395,6 +422,8 @@ final class ReplyStream {
     void discard() {
         isClosed = true;
         writer.discard();
+        endSocketWait();
+        queue.forEach(reply -> reply.onEnd(nanoTime.getAsLong()));
         queue.clear();
         budget.close();
         stopChecks();

@@ -82,6 +82,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final CommandBatcher batcher;
     private final CommandTimer commandTimer;
     private final HotKeySketch hotKeys;
+    private final SlowCommands slowCommands;
     private @Nullable ResolvedCommand waiting;
     private @Nullable ScheduledFuture<?> deadline;
     /** The end time of the last process pause after which the client was checked for a disconnect. */
@@ -121,6 +122,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
         @Override
         public void onResume() {
+            slowCommands.setWaitingForMemory(false);
             resume();
         }
 
@@ -168,7 +170,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
         this.batcher = new CommandBatcher(server.host(), session, pipeline, nanoTime);
-        this.commandTimer = new CommandTimer(server.statistics(), session);
+        this.slowCommands = new SlowCommands(server.statistics().observer().slowLog(), session, nanoTime);
+        this.commandTimer = new CommandTimer(server.statistics(), session, slowCommands, nanoTime);
         this.replies = new ReplyStream(server, channel, nanoTime, requests::backlogBytes, new ReplyListener());
         this.stall = new OutputStall(channel, replies::isOutputFull, this::resume);
         session.setRecorderFactory(server.statistics()::newRecorder);
@@ -200,7 +203,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void reject(String error) {
-        replies.write(new Reply.Failed(error), 2);
+        replies.writeError(error);
         isClosing = true;
         flushAndClose();
     }
@@ -311,6 +314,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             return;
         }
         requests.add(bytes, stall.isStalled());
+        slowCommands.resetArrival();
         processRequests();
     }
 
@@ -331,6 +335,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void resume() {
+        slowCommands.resetArrival();
         processRequests();
         replies.scheduleFlush();
     }
@@ -382,6 +387,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             rejectPipeline();
         }
         requests.release(isClosing);
+        slowCommands.setWaitingForMemory(requests.isWaitingForMemory());
         replies.buffers().update();
         if (isDraining && waiting == null && pipeline.isEmpty() && hasCapacity()) {
             // Any remaining input is an incomplete request.
@@ -499,6 +505,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         long nowNanos = commandTimer.onStarted(next);
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
         PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
+        slowCommands.onAdded(pending);
         isCountingForCluster = (isCountingForCluster || lastCommand.equals("cluster|nodes"))
                 && countsForCluster(next.command().name());
         lastCommand = next.command().name();
@@ -516,7 +523,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void runHandler(ResolvedCommand command, PendingCommand pending, long nowNanos) {
-        CommandCall call = new CommandCall(command, session, pending);
+        CommandCall call = new CommandCall(command, session, pending).recordWaitsIn(pending);
         call.beforeHandler(nowNanos);
         call.runStep(() -> session.transaction().run(command, call, server.transactionBudget()));
         call.afterHandler();
@@ -544,7 +551,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         Reply reply = resolver.finalReply(command, result);
         if (MemoryWait.shouldRetry(session, reply, command.startNanos()) && command.isRepeatable()) {
-            MemoryWait.schedule(session, () -> retry(command, reply), () -> complete(command, reply));
+            MemoryWait.schedule(session, command, () -> retry(command, reply), () -> complete(command, reply));
             return;
         }
         command.complete(reply);
@@ -554,6 +561,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             requests.onCompleted(command.reservedBytes(), System.nanoTime() - command.startNanos());
         }
         if (isClosed) {
+            commandTimer.onCompletedAfterClose(command);
             return;
         }
         commandTimer.onCompleted(command, reply);

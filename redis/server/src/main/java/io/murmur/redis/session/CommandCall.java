@@ -1,5 +1,6 @@
 package io.murmur.redis.session;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageSource;
 import io.murmur.datatypes.page.Workers;
@@ -43,6 +44,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     private @Nullable Consumer<Reply> callback;
     private @Nullable PageSource pages;
     private KeyKind keyKind;
+    private WaitRecorder waits;
     private boolean isFromScript;
     private boolean hasChanged;
     private boolean isInHandler;
@@ -76,6 +78,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
         this.cache = cache;
         this.parent = parent;
         this.keyKind = parent == null ? KeyKind.ENTRY : parent.keyKind();
+        this.waits = parent == null ? WaitRecorder.NONE : parent.waits();
         this.staged = staged;
         this.callback = callback;
     }
@@ -194,6 +197,17 @@ public final class CommandCall implements AtomicExecutor.Caller {
     }
 
     @Override
+    public WaitRecorder waits() {
+        return waits;
+    }
+
+    /** Sets the recorder of the waits of this execution and of the children that it creates later. Returns this object. */
+    public CommandCall recordWaitsIn(WaitRecorder recorder) {
+        waits = recorder;
+        return this;
+    }
+
+    @Override
     public Workers workers() {
         return CommandWorkerPool.COMMANDS;
     }
@@ -228,9 +242,13 @@ public final class CommandCall implements AtomicExecutor.Caller {
         return child;
     }
 
-    /** Creates an execution for one attempt of a blocking command. Its errors ignore what earlier attempts changed. */
+    /**
+     * Creates an execution for one attempt of a blocking command. Its errors ignore what earlier attempts changed. Once the
+     * command has blocked, its waits are no longer recorded.
+     */
     public CommandCall attempt(Consumer<Reply> onReply) {
-        return new CommandCall(request, session, levels, cache, isStaged() ? this : null, staged, onReply);
+        return new CommandCall(request, session, levels, cache, isStaged() ? this : null, staged, onReply)
+                .recordWaitsIn(session.isBlocked() ? WaitRecorder.NONE : waits);
     }
 
     /** Creates an execution outside any transaction, for work that continues after this command has replied. */

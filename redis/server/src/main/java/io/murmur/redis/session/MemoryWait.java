@@ -1,5 +1,7 @@
 package io.murmur.redis.session;
 
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.Reply;
@@ -38,10 +40,13 @@ public final class MemoryWait {
     }
 
     /** Runs {@code retry} on the event loop after a random pause, or {@code giveUp} if the client has left by then. */
-    public static void schedule(ClientSession session, Runnable retry, Runnable giveUp) {
+    public static void schedule(ClientSession session, WaitRecorder waits, Runnable retry, Runnable giveUp) {
         session.loop()
                 .schedule(
-                        () -> (session.connection().isInputClosed() ? giveUp : retry).run(),
+                        waits.afterWait(
+                                WaitCause.QUEUE,
+                                System::nanoTime,
+                                () -> (session.connection().isInputClosed() ? giveUp : retry).run()),
                         ThreadLocalRandom.current().nextInt(MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS),
                         TimeUnit.MILLISECONDS);
     }

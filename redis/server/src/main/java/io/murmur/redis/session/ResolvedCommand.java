@@ -67,7 +67,7 @@ public record ResolvedCommand(
             recorder.publish();
             callback.accept(reply);
         });
-        part.runStep(() -> handler.run(part));
+        part.recordWaitsIn(parent.waits()).runStep(() -> handler.run(part));
     }
 
     /**

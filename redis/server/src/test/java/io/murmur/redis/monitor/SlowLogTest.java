@@ -3,32 +3,46 @@ package io.murmur.redis.monitor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
+import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubConnection;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SlowLogTest {
 
-    private final SlowLog log = new SlowLog();
+    private final SlowLog log = new SlowLog(Duration.ZERO);
     private final ClientSession session =
             new ClientSession(1, new EmbeddedChannel().eventLoop(), CacheSettings.named("test"), new StubConnection());
 
     private void add(String... arguments) {
-        log.add(
-                5,
-                7,
-                List.of(arguments).stream()
-                        .map(argument -> argument.getBytes(UTF_8))
-                        .toList(),
+        log.add(request(arguments), RequestTimes.of(7000));
+    }
+
+    private SlowRequest request(String... arguments) {
+        boolean hasKey = arguments[0].equals("get");
+        Command command = hasKey
+                ? Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {})
+                : Command.keyless(arguments[0].equals("config") ? "config|set" : arguments[0], -1, "", "", call -> {});
+        return SlowRequest.of(
+                new ResolvedCommand(
+                        command, CommandRequest.of(arguments), Levels.CACHE_DEFAULTS, session.cache(), new int[0]),
                 session);
     }
 
     private List<String> newest() {
-        return log.latest(1).get(0).arguments().stream()
+        return log.latest(1).get(0).request().arguments().stream()
                 .map(argument -> new String(argument, UTF_8))
                 .toList();
     }
@@ -39,12 +53,12 @@ class SlowLogTest {
         add("get", "a");
         add("get", "b");
 
-        SlowLog.SlowCommand entry = log.latest(10).get(0);
+        SlowLog.Entry entry = log.latest(10).get(0);
         assertThat(entry.id()).isEqualTo(1);
-        assertThat(entry.unixSeconds()).isEqualTo(5);
-        assertThat(entry.micros()).isEqualTo(7);
-        assertThat(entry.address()).isEqualTo("127.0.0.1:1");
-        assertThat(entry.client()).isEqualTo("shop");
+        assertThat(entry.times().nanos()).isEqualTo(7000);
+        assertThat(entry.request().client()).isEqualTo(new SlowRequest.Client("127.0.0.1:1", null, "shop"));
+        assertThat(entry.request().cache()).isEqualTo("test");
+        assertThat(entry.request().key()).asString(UTF_8).isEqualTo("b");
         assertThat(newest()).containsExactly("get", "b");
     }
 
@@ -59,12 +73,54 @@ class SlowLogTest {
     }
 
     @Test
+    void boundsKeyAndClientName() {
+        session.setName("n".repeat(100_000));
+        add("get", "k".repeat(100_000));
+
+        assertThat(log.latest(1).getFirst().bytes()).isLessThan(1000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "auth hunter2",
+                "auth alice hunter2",
+                "hello 3 AUTH alice hunter2 setname shop",
+                "hello 3 setname auth auth alice hunter2",
+                "hello auth alice hunter2",
+                "config set maxmemory 1 requirepass hunter2",
+                "config set primaryauth hunter2",
+                "config set tls-key-file-pass hunter2"
+            })
+    void neverStoresPasswords(String line) {
+        add(line.split(" "));
+
+        assertThat(newest()).contains("(redacted)").doesNotContain("hunter2");
+    }
+
+    @Test
+    void feedsLatencyMonitorWhileLogIsDisabled() {
+        log.thresholdMicros(-1);
+        assertThat(log.isSlow(Duration.ofDays(1).toNanos())).isFalse();
+        log.spikeMillis(100);
+        assertThat(log.isSlow(100_000_000)).isTrue();
+
+        log.add(request("keys", "*"), RequestTimes.of(150_000_000));
+
+        assertThat(log.length()).isZero();
+        assertThat(log.latencies().series())
+                .extractingByKey("command")
+                .extracting(LatencyMonitor.Series::worstMillis)
+                .isEqualTo(150L);
+    }
+
+    @Test
     void limitsEntryCountAndTotalSize() {
         log.maxLength(3);
         for (int i = 0; i < 5; i++) {
             add("get", "key-" + i);
         }
-        assertThat(log.latest(10)).extracting(SlowLog.SlowCommand::id).containsExactly(4L, 3L, 2L);
+        assertThat(log.latest(10)).extracting(SlowLog.Entry::id).containsExactly(4L, 3L, 2L);
         log.maxLength(1);
         assertThat(log.length()).isEqualTo(1);
 

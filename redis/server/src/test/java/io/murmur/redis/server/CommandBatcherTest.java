@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.reflect.Reflection;
+import io.murmur.cluster.timing.RequestTimes;
+import io.murmur.cluster.timing.WaitCause;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
@@ -19,6 +21,7 @@ import io.murmur.redis.keyspace.CallKeyspace;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
@@ -76,7 +79,7 @@ class CommandBatcherTest {
                     keyspace, databases(), 1 << 20, new KeyWaiters(watched -> {}), key -> -1, new Random(1)))
             .put(CommandFamily.STRING, this::stubCommands)
             .build());
-    private final Statistics statistics = new Statistics(commands);
+    private final Statistics statistics = new Statistics(commands, new SlowLog(Duration.ofDays(1)));
     private final StubHost host = new StubHost(keyspace);
     private final RespConnection connection = new RespServer(
                     host,
@@ -199,6 +202,23 @@ class CommandBatcherTest {
 
     private ClientSession session() {
         return connection.session();
+    }
+
+    @Test
+    void eachCommandOfSlowBatchIsLoggedWithTheSharedWaits() {
+        SlowLog log = statistics.observer().slowLog();
+        log.thresholdMicros(50_000);
+        send(times(3, "incr a"));
+
+        long startNanos = channel.eventLoop().ticker().nanoTime();
+        channel.advanceTimeBy(80, TimeUnit.MILLISECONDS);
+        inFlight.getFirst().call().waits().addWait(WaitCause.CONFLICT, startNanos, startNanos + 60_000_000);
+
+        assertThat(commitAll()).containsExactly("transact");
+        assertThat(log.latest(10))
+                .extracting(SlowLog.Entry::times)
+                .hasSize(3)
+                .containsOnly(new RequestTimes(80_000_000, 0, 60_000_000, 0, 0, null));
     }
 
     @Test

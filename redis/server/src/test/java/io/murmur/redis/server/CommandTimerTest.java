@@ -8,6 +8,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.monitor.CommandObserver;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -18,6 +19,7 @@ import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubConnection;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -26,11 +28,12 @@ class CommandTimerTest {
 
     private final Command get = Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {});
     private final Commands commands = new Commands(ImmutableListMultimap.of(CommandFamily.STRING, () -> List.of(get)));
-    private final Statistics statistics = new Statistics(commands);
+    private final Statistics statistics = new Statistics(commands, new SlowLog(Duration.ofDays(1)));
     private final CommandObserver observer = statistics.observer();
     private final ClientSession session =
             new ClientSession(1, new EmbeddedChannel().eventLoop(), CacheSettings.named("test"), new StubConnection());
-    private final CommandTimer clock = new CommandTimer(statistics, session);
+    private final CommandTimer clock = new CommandTimer(
+            statistics, session, new SlowCommands(observer.slowLog(), session, System::nanoTime), System::nanoTime);
 
     private void run(String key, Runnable work) {
         CommandRequest request = CommandRequest.of("get", key);
@@ -43,7 +46,7 @@ class CommandTimerTest {
 
     private List<String> slowKeys() {
         return observer.slowLog().latest(100).stream()
-                .map(entry -> new String(entry.arguments().get(1), UTF_8))
+                .map(entry -> new String(entry.request().arguments().get(1), UTF_8))
                 .toList();
     }
 
@@ -58,7 +61,7 @@ class CommandTimerTest {
 
     @Test
     void logsSlowCommandWithinBatch() {
-        observer.slowMicros(TimeUnit.MILLISECONDS.toMicros(2 * CommandObserver.TICK_MILLIS));
+        observer.slowLog().thresholdMicros(TimeUnit.MILLISECONDS.toMicros(2 * CommandObserver.TICK_MILLIS));
         for (int i = 0; i < 10; i++) {
             run("quick-" + i, () -> {});
         }
@@ -74,14 +77,14 @@ class CommandTimerTest {
 
     @Test
     void zeroThresholdLogsEveryCommand() {
-        observer.slowMicros(0);
+        observer.slowLog().thresholdMicros(0);
         run("before-the-clock-knows", () -> {});
         for (int i = 0; i < 3; i++) {
             run("key-" + i, () -> {});
         }
         assertThat(slowKeys()).containsExactly("key-2", "key-1", "key-0", "before-the-clock-knows");
 
-        observer.slowMicros(-1);
+        observer.slowLog().thresholdMicros(-1);
         run("unseen", () -> {});
         clock.endBatch();
         assertThat(observer.slowLog().length()).isEqualTo(4);

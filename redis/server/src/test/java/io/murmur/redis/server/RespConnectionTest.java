@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableListMultimap;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.fixtures.Await;
 import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
@@ -106,6 +110,7 @@ class RespConnectionTest {
 
     private final ByteBudget budget = new ByteBudget(1 << 20, () -> false);
     private final ClientBuffers buffers = new ClientBuffers(20 << 20, System::nanoTime, line -> {});
+    private final SlowLog slowLog = new SlowLog(Duration.ofMillis(50));
     private final RespServer server = server(1000, null);
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -142,7 +147,14 @@ class RespConnectionTest {
             }
         };
         return new RespServer(
-                host, commands, new Statistics(commands), security, () -> maxConnections, budget, buffers, detector);
+                host,
+                commands,
+                new Statistics(commands, slowLog),
+                security,
+                () -> maxConnections,
+                budget,
+                buffers,
+                detector);
     }
 
     private static Security openSecurity(Path folder) throws Exception {
@@ -654,6 +666,112 @@ class RespConnectionTest {
         clients.forEach(EmbeddedChannel::close);
     }
 
+    // ---- the slow log
+
+    /** Returns the slow commands, oldest first, with their duration, queueing time and disk time in milliseconds. */
+    private List<String> slowCommands() {
+        return slowLog.latest(100).reversed().stream()
+                .map(entry -> new String(entry.request().arguments().get(1), ISO_8859_1) + " "
+                        + entry.times().nanos() / 1_000_000 + " queue "
+                        + entry.times().queueNanos() / 1_000_000 + " disk "
+                        + entry.times().diskNanos() / 1_000_000)
+                .toList();
+    }
+
+    private void waitForDisk(WaitRecorder waits, int millis) {
+        Runnable end = waits.afterWait(WaitCause.DISK, channel.eventLoop().ticker()::nanoTime, () -> {});
+        channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
+        end.run();
+    }
+
+    @Test
+    void logsSlowCommandAndOneOfThoseQueuedBehindIt() {
+        channel.freezeTime();
+        send("set a", "short a", "short b", "short c");
+        waitForDisk(Objects.requireNonNull(started.get("set a")).waits(), 70);
+        channel.advanceTimeBy(10, TimeUnit.MILLISECONDS);
+        complete("set a");
+        channel.advanceTimeBy(1, TimeUnit.SECONDS);
+        send("short d");
+
+        assertThat(slowCommands())
+                .hasSize(2)
+                .startsWith("a 80 queue 0 disk 70")
+                .last()
+                .asString()
+                .endsWith(" 80 queue 80 disk 0");
+    }
+
+    @Test
+    void logsStreamedReplyOnceWithTheTimeOfAllParts() {
+        channel.freezeTime();
+        StubParts parts = stream(channel, 3);
+        for (int part = 0; part < 3; part++) {
+            assertThat(slowCommands()).isEmpty();
+            waitForDisk(parts.waits, 30);
+            parts.complete(channel, Reply.array(Reply.ONE));
+        }
+
+        assertThat(slowCommands()).containsExactly("a 90 queue 0 disk 90");
+    }
+
+    @Test
+    void slowReaderDoesNotMakeStreamedCommandSlow() {
+        EmbeddedChannel slow = stalledClient();
+        slow.freezeTime();
+        StubParts parts = stream(slow, 2);
+        slow.advanceTimeBy(60, TimeUnit.MILLISECONDS);
+        parts.complete(slow, Reply.array(new Reply.Bulk(LARGE_VALUE)));
+        slow.advanceTimeBy(2, TimeUnit.SECONDS);
+        slow.close();
+
+        assertThat(slowCommands()).containsExactly("a 60 queue 0 disk 0");
+    }
+
+    @Test
+    void logsSlowCommandWhoseClientHasGivenUp() {
+        channel.freezeTime();
+        send("get a");
+        channel.advanceTimeBy(2, TimeUnit.SECONDS);
+        channel.close();
+        complete("get a");
+
+        assertThat(slowCommands()).containsExactly("a 2000 queue 0 disk 0");
+    }
+
+    @Test
+    void blockedTimeMakesNeitherTheCommandNorItsSuccessorSlow() {
+        channel.freezeTime();
+        send("set a", "short a");
+        ClientSession session = Objects.requireNonNull(started.get("set a")).session();
+        // The session measures with the system clock, which has advanced by at least as much as the test's clock.
+        session.block(isError -> {});
+        long startNanos = System.nanoTime();
+        Await.until("the command has been blocked for a while", () -> System.nanoTime() - startNanos > 60_000_000);
+        channel.advanceTimeBy(60, TimeUnit.MILLISECONDS);
+        session.block(null);
+        complete("set a");
+
+        assertThat(replies()).contains("$1000|");
+        assertThat(slowCommands()).isEmpty();
+    }
+
+    @Test
+    void waitForRequestMemoryCountsAsQueueing() {
+        write(channel, set("a", 700_000));
+        EmbeddedChannel other = stalledClient();
+        other.freezeTime();
+        write(other, set("b", 700_000));
+        other.advanceTimeBy(300, TimeUnit.MILLISECONDS);
+        started.values().iterator().next().reply(Reply.OK);
+        started.clear();
+        other.runPendingTasks();
+        started.values().iterator().next().reply(Reply.OK);
+
+        assertThat(slowCommands()).contains("b 300 queue 300 disk 0");
+        other.close();
+    }
+
     // ---- large replies
 
     /** Parts that the test completes explicitly. */
@@ -661,6 +779,7 @@ class RespConnectionTest {
         private final Queue<Consumer<Reply>> requests = new ArrayDeque<>();
         private int remaining;
         private int retained;
+        private WaitRecorder waits = WaitRecorder.NONE;
 
         StubParts(int count) {
             remaining = count;
@@ -672,7 +791,8 @@ class RespConnectionTest {
         }
 
         @Override
-        public void next(Consumer<Reply> callback) {
+        public void next(WaitRecorder waits, Consumer<Reply> callback) {
+            this.waits = waits;
             requests.add(callback);
         }
 

@@ -102,7 +102,8 @@ const QUESTIONS = [
   },
   {
     id: "slow", path: "requests/slow",
-    summary: page => `requests of at least ${number.format(page.thresholdMillis)} ms`,
+    summary: page => page.thresholdMillis === undefined ? "the slow log is disabled"
+      : `requests of at least ${number.format(page.thresholdMillis)} ms`,
     lists: [
       {field: "latestFirst", rows: 5, empty: "No request has been slow.", columns: [
         ["Latest slow requests", line => [

@@ -3,9 +3,9 @@ package io.murmur.redis.command.admin;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.CommandHistogram;
-import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.LatencyMonitor.Series;
 import io.murmur.redis.monitor.LatencyMonitor.Spike;
+import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -32,12 +32,12 @@ public final class LatencyCommands implements CommandGroup {
         this.statistics = statistics;
     }
 
-    private CommandObserver observer() {
-        return statistics.get().observer();
+    private SlowLog slowLog() {
+        return statistics.get().observer().slowLog();
     }
 
     private Map<String, Series> series() {
-        return observer().latencies().series();
+        return slowLog().latencies().series();
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class LatencyCommands implements CommandGroup {
     }
 
     private void doctor(CommandCall call) {
-        if (observer().spikeMillis() == 0) {
+        if (slowLog().spikeMillis() == 0) {
             call.reply(new Reply.Verbatim("Latency monitoring is disabled on this node. Enable it with"
                     + " CONFIG SET latency-monitor-threshold <milliseconds>.\n"));
             return;
@@ -118,10 +118,9 @@ public final class LatencyCommands implements CommandGroup {
                 report.append(event).append(": ").append(describe(series)).append('\n'));
         call.reply(new Reply.Verbatim(
                 report.isEmpty()
-                        ? "No command took " + observer().spikeMillis() + " ms or longer.\n"
-                        : report
-                                + "\nSLOWLOG GET lists slow commands. The HTTP endpoint /requests/slow shows which"
-                                + " nodes they waited for.\nLATENCY HISTOGRAM shows latency by command.\n"));
+                        ? "No command took " + slowLog().spikeMillis() + " ms or longer.\n"
+                        : report + "\nSLOWLOG GET lists slow commands. The HTTP endpoint /requests/slow shows what"
+                                + " they waited for.\nLATENCY HISTOGRAM shows latency by command.\n"));
     }
 
     private static String describe(Series series) {
@@ -144,7 +143,7 @@ public final class LatencyCommands implements CommandGroup {
             events.add(request.text(index));
         }
         call.reply(Reply.number(
-                events.stream().filter(observer().latencies()::reset).count()));
+                events.stream().filter(slowLog().latencies()::reset).count()));
     }
 
     /** Handles LATENCY HISTOGRAM. A container command such as CONFIG selects all its subcommands. */

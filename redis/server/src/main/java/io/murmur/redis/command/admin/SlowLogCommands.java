@@ -12,9 +12,10 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Implements SLOWLOG, which reports recent slow commands on this node. */
+/** Implements SLOWLOG, which reports this node's recent slow requests, including those of Java clients. */
 public final class SlowLogCommands implements CommandGroup {
 
     private static final String BAD_COUNT = "ERR count should be greater than or equal to -1";
@@ -74,14 +75,14 @@ public final class SlowLogCommands implements CommandGroup {
                 .toList()));
     }
 
-    private static Reply row(SlowLog.SlowCommand entry) {
+    private static Reply row(SlowLog.Entry entry) {
         return Reply.array(
                 Reply.number(entry.id()),
-                Reply.number(entry.unixSeconds()),
-                Reply.number(entry.micros()),
-                Reply.arrayOf(entry.arguments(), Reply.Bulk::new),
-                Reply.bulk(entry.address()),
-                Reply.bulk(entry.client()));
+                Reply.number(TimeUnit.MILLISECONDS.toSeconds(entry.unixMillis())),
+                Reply.number(TimeUnit.NANOSECONDS.toMicros(entry.times().nanos())),
+                Reply.arrayOf(entry.request().arguments(), Reply.Bulk::new),
+                Reply.bulk(entry.request().client().address()),
+                Reply.bulk(entry.request().client().name()));
     }
 
     private void reset(CommandCall call) {

@@ -261,7 +261,10 @@ public final class TransactionCommands implements CommandGroup {
                     // A connection that holds memory while it waits could block the one that it waits for.
                     call.session().connection().tryReserveReply(0);
                     MemoryWait.schedule(
-                            call.session(), () -> runTransaction(part, startNanos), () -> onFailure(part, failed));
+                            call.session(),
+                            call.waits(),
+                            () -> runTransaction(part, startNanos),
+                            () -> onFailure(part, failed));
                 } else {
                     onFailure(part, failed);
                 }

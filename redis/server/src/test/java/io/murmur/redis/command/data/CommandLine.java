@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.primitives.Bytes;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
@@ -218,7 +219,7 @@ public final class CommandLine {
     private static String text(Reply.Streamed streamed) {
         List<Reply> parts = new ArrayList<>();
         while (streamed.parts().hasNext()) {
-            streamed.parts().next(parts::add);
+            streamed.parts().next(WaitRecorder.NONE, parts::add);
             assertThat(parts.getLast()).isNotInstanceOf(Reply.Failed.class);
         }
         if (parts.getFirst() instanceof Reply.Bulk) {

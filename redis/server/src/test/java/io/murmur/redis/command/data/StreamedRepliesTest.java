@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
@@ -120,7 +121,7 @@ class StreamedRepliesTest {
 
         List<Reply> all = new ArrayList<>();
         while (parts.hasNext()) {
-            parts.next(all::add);
+            parts.next(WaitRecorder.NONE, all::add);
         }
 
         assertThat(all).allMatch(part -> !(part instanceof Reply.Failed) && ReplyWriter.wireBytesOf(part) < 200_000);
@@ -134,13 +135,13 @@ class StreamedRepliesTest {
         Reply.Parts parts = ((Reply.Streamed) send(redis, "LRANGE list 0 -1")).parts();
         List<Reply> all = new ArrayList<>();
 
-        parts.next(all::add);
-        parts.next(all::add);
+        parts.next(WaitRecorder.NONE, all::add);
+        parts.next(WaitRecorder.NONE, all::add);
         assertThat(CommandLine.text(all.getLast())).startsWith("(error) TRYAGAIN");
         assertThat(redis.keyspace.fetchedPages()).isEqualTo(fetchedBefore);
 
         redis.hasReplyMemory = bytes -> true;
-        parts.next(all::add);
+        parts.next(WaitRecorder.NONE, all::add);
         assertThat(CommandLine.text(all.getLast())).startsWith("[\"1xxx").hasSize(500_005);
     }
 
@@ -182,7 +183,10 @@ class StreamedRepliesTest {
             Reply.Streamed entries = (Reply.Streamed)
                     ((Reply.NestedPairs) reply).map().pairs().getFirst().getValue();
             assertThat(entries.size()).isEqualTo(9000);
-            entries.parts().next(part -> assertThat(CommandLine.text(part)).startsWith("[[\"" + first + "-0\""));
+            entries.parts()
+                    .next(
+                            WaitRecorder.NONE,
+                            part -> assertThat(CommandLine.text(part)).startsWith("[[\"" + first + "-0\""));
             assertThat(redis.execute("XPENDING stream group")).startsWith("[" + (first + 8999) + ",");
         }
     }

@@ -1,0 +1,88 @@
+package io.murmur.cluster.timing;
+
+import io.murmur.protocol.Trace;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds up the waits of one request. Where waits overlap, as those for the keys of a batch do, each moment counts once,
+ * for the wait that ends first. Thread-safe.
+ *
+ * <p>The objects that represent requests in flight extend this class, which saves an allocation for each request.
+ */
+public class RequestTimer implements WaitRecorder {
+
+    /** Shorter waits are ignored, which spares synchronous steps the lock. */
+    private static final long MIN_WAIT_NANOS = 10_000;
+
+    private long recordedUntilNanos;
+    private long queueNanos;
+    private long conflictNanos;
+    private long diskNanos;
+    private long replicaNanos;
+    private long blockedNanos;
+    private @Nullable Supplier<Trace> slowest;
+
+    /** Creates the timer of a request that starts at this time on the monotonic clock. */
+    public RequestTimer(long startNanos) {
+        this.recordedUntilNanos = startNanos;
+    }
+
+    @Override
+    public final void addWait(WaitCause cause, long fromNanos, long toNanos) {
+        if (toNanos - fromNanos >= MIN_WAIT_NANOS) {
+            add(cause, fromNanos, toNanos);
+        }
+    }
+
+    private synchronized void add(WaitCause cause, long fromNanos, long toNanos) {
+        long nanos = Math.min(toNanos - fromNanos, toNanos - recordedUntilNanos);
+        if (nanos <= 0) {
+            return;
+        }
+        recordedUntilNanos = toNanos;
+        switch (cause) {
+            case QUEUE -> queueNanos += nanos;
+            case CONFLICT -> conflictNanos += nanos;
+            case DISK -> diskNanos += nanos;
+            case REPLICA -> replicaNanos += nanos;
+            case BLOCKED -> blockedNanos += nanos;
+        }
+    }
+
+    @Override
+    public final synchronized void addTrace(Supplier<Trace> trace) {
+        if (slowest == null || trace.get().micros() > slowest.get().micros()) {
+            slowest = trace;
+        }
+    }
+
+    /** Adds the waits of an operation that this request has shared with others, and during which it recorded none. */
+    public final void addAll(RequestTimer shared) {
+        RequestTimes times = shared.times(Long.MAX_VALUE);
+        synchronized (this) {
+            queueNanos += times.queueNanos();
+            conflictNanos += times.conflictNanos();
+            diskNanos += times.diskNanos();
+            replicaNanos += times.replicaNanos();
+        }
+        if (times.slowest() != null) {
+            addTrace(times.slowest());
+        }
+    }
+
+    /**
+     * Returns the times of the request. Cuts off the waits that exceed its duration, which happens if work that it has
+     * started continues after its reply.
+     *
+     * @param elapsedNanos the time from the start to the end, including any time for which the request was blocked
+     */
+    public final synchronized RequestTimes times(long elapsedNanos) {
+        long total = Math.max(0, elapsedNanos - blockedNanos);
+        long queue = Math.min(queueNanos, total);
+        long conflict = Math.min(conflictNanos, total - queue);
+        long disk = Math.min(diskNanos, total - queue - conflict);
+        long replica = Math.min(replicaNanos, total - queue - conflict - disk);
+        return new RequestTimes(total, queue, conflict, disk, replica, slowest);
+    }
+}

@@ -1,0 +1,193 @@
+package io.murmur.node.http.endpoints;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.timing.RequestTimes;
+import io.murmur.model.Key;
+import io.murmur.model.ring.Ring;
+import io.murmur.node.inspect.ClusterQuery;
+import io.murmur.node.inspect.KeyNames;
+import io.murmur.protocol.Trace;
+import io.murmur.redis.monitor.SlowLog;
+import io.murmur.redis.monitor.SlowRequest;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@code /requests/slow}: the latest entries of all nodes' {@linkplain SlowLog slow logs}. A command's arguments
+ * never leave its node, except for the first key.
+ */
+public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.Answer> {
+
+    /** Maximum number of entries in a node's answer, and in the response. */
+    private static final int MAX_ENTRIES = 128;
+
+    /** An answer ends after entries of this estimated size, which only very long traces reach. */
+    private static final long MAX_ANSWER_BYTES = 2 << 20;
+
+    /**
+     * One node's slow log.
+     *
+     * @param thresholdMicros negative if the log is disabled
+     * @param sinceStart the number of slow requests since the node started
+     */
+    public record Answer(long thresholdMicros, long sinceStart, List<Line> latestFirst) {}
+
+    /**
+     * One slow request.
+     *
+     * @param fields the properties that every client may see
+     * @param trace the trace of the slowest operation without its key, or null
+     */
+    public record Line(
+            long unixMillis,
+            ObjectNode fields,
+            @Nullable Subject subject,
+            @Nullable JsonNode trace,
+            @Nullable Subject traced) {}
+
+    /** The cache of a request or a trace, and its key unless it has none that can be shown. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Subject(String cache, byte @Nullable [] key) {
+
+        static Subject of(Key key) {
+            return new Subject(
+                    key.cache(), key.isEntry() && key.bytes().length <= SlowRequest.MAX_KEY_BYTES ? key.bytes() : null);
+        }
+
+        /** Writes what the client may see, and returns whether that is everything. */
+        boolean write(ObjectNode json, KeyNames keys) {
+            if (key == null) {
+                json.put("cache", printable(cache));
+                return keys.mayRead(cache);
+            }
+            keys.write(json, cache, key);
+            return keys.mayRead(cache, key);
+        }
+    }
+
+    private final SlowLog log;
+    private final Supplier<@Nullable Ring> ring;
+
+    /** Creates the query. {@code ring} supplies the names of the nodes, or null if there is no ring yet. */
+    public SlowRequestsQuery(SlowLog log, Supplier<@Nullable Ring> ring) {
+        this.log = log;
+        this.ring = ring;
+    }
+
+    @Override
+    public String name() {
+        return "slow";
+    }
+
+    @Override
+    public String path() {
+        return "/requests/slow";
+    }
+
+    @Override
+    public Class<Answer> answerType() {
+        return Answer.class;
+    }
+
+    @Override
+    public CompletableFuture<Answer> answerLocally() {
+        List<Line> lines = new ArrayList<>();
+        long bytes = 0;
+        for (SlowLog.Entry entry : log.latest(MAX_ENTRIES)) {
+            bytes += entry.bytes();
+            if (bytes <= MAX_ANSWER_BYTES) {
+                lines.add(lineOf(entry));
+            }
+        }
+        return CompletableFuture.completedFuture(new Answer(log.thresholdMicros(), log.total(), lines));
+    }
+
+    private Line lineOf(SlowLog.Entry entry) {
+        SlowRequest request = entry.request();
+        ObjectNode fields = JsonNodeFactory.instance
+                .objectNode()
+                .put("id", entry.id())
+                .put("protocol", RepairJson.label(request.protocol()))
+                .put("command", request.command());
+        fields.putObject("client")
+                .put("address", request.client().address())
+                .put("user", request.client().user())
+                .put("name", printable(request.client().name()));
+        writeTimes(fields, entry.times());
+        Subject subject = request.cache() == null ? null : new Subject(request.cache(), request.key());
+        Trace trace = entry.times().trace();
+        if (trace == null) {
+            return new Line(entry.unixMillis(), fields, subject, null, null);
+        }
+        ObjectNode steps = JsonNodeFactory.instance.objectNode();
+        TraceJson.writeWithoutKey(steps, trace, ring.get());
+        return new Line(entry.unixMillis(), fields, subject, steps, Subject.of(trace.key()));
+    }
+
+    private static String printable(String text) {
+        return KeyNames.printable(text.getBytes(UTF_8));
+    }
+
+    /** Writes the parts of a duration, so that they add up to it after rounding. */
+    private static void writeTimes(ObjectNode json, RequestTimes times) {
+        long total = NANOSECONDS.toMicros(times.nanos());
+        long queue = NANOSECONDS.toMicros(times.queueNanos());
+        long conflict = NANOSECONDS.toMicros(times.conflictNanos());
+        long disk = NANOSECONDS.toMicros(times.diskNanos());
+        long replica = NANOSECONDS.toMicros(times.replicaNanos());
+        json.put("micros", total)
+                .put("queueMicros", queue)
+                .put("conflictMicros", conflict)
+                .put("diskMicros", disk)
+                .put("replicaMicros", replica)
+                .put("otherMicros", total - queue - conflict - disk - replica);
+    }
+
+    @Override
+    public ObjectNode merge(Map<String, Answer> answersByNode, KeyNames keys) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        answersByNode.values().stream()
+                .mapToLong(Answer::thresholdMicros)
+                .filter(micros -> micros >= 0)
+                .min()
+                .ifPresent(micros -> json.put("thresholdMillis", micros / 1000.0));
+        json.put(
+                "sinceStart",
+                answersByNode.values().stream().mapToLong(Answer::sinceStart).sum());
+        ArrayNode lines = json.putArray("latestFirst");
+        answersByNode.entrySet().stream()
+                .flatMap(node -> node.getValue().latestFirst().stream().map(line -> Map.entry(node.getKey(), line)))
+                .sorted(Comparator.comparingLong(line -> -line.getValue().unixMillis()))
+                .limit(MAX_ENTRIES)
+                .forEachOrdered(line -> write(lines.addObject().put("node", line.getKey()), line.getValue(), keys));
+        return json;
+    }
+
+    private static void write(ObjectNode json, Line line, KeyNames keys) {
+        json.put("at", Instant.ofEpochMilli(line.unixMillis()).toString()).setAll(line.fields());
+        if (line.subject() != null) {
+            line.subject().write(json, keys);
+        }
+        if (line.traced() != null && line.trace() instanceof ObjectNode shared) {
+            ObjectNode trace = shared.deepCopy();
+            if (!line.traced().write(trace, keys)) {
+                // The message of a failure may quote the key.
+                trace.remove("why");
+                trace.findParents("why").forEach(step -> ((ObjectNode) step).remove("why"));
+            }
+            json.set("trace", trace);
+        }
+    }
+}
