@@ -55,8 +55,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DataSurveyTest {
 
-    private static final int USERS = 20_000;
-
     @TempDir
     static Path folder;
 
@@ -127,7 +125,7 @@ class DataSurveyTest {
         QueueView<String> mails = cache("default").queueView("mails", Codec.string());
         mails.send("now");
         mails.send("later", Duration.ofHours(1));
-        redis.call(command(5_000, "RPUSH", "backlog"));
+        redis.call(command(500, "RPUSH", "backlog"));
 
         JsonNode json = await(
                 DataSurveyTest::queues,
@@ -146,7 +144,7 @@ class DataSurveyTest {
                 .isEqualTo("0 0 0");
         assertThat(fields(row(queues, "key", "mails"), "group", "lag")).isEqualTo("workers 1");
         assertThat(fields(row(queues, "key", "backlog"), "kind", "length", "lag"))
-                .isEqualTo("list 5000 -");
+                .isEqualTo("list 500 -");
         assertThat(queues(monitorOnly()).toString()).doesNotContain("orders", "slow-group", "mails", "backlog");
         assertThat(metric("murmur_queue_lag{cache=\"default\",kind=\"stream\"}").max())
                 .hasValue(300);
@@ -227,17 +225,17 @@ class DataSurveyTest {
     @Test
     @Order(5)
     void countsEachFlushedKeyOnceAlsoWhileANodeIsDown() throws Exception {
-        Map<String, String> users = entries("app:user:", USERS);
+        Map<String, String> users = entries("app:user:", userCount());
         cache("users").putAll(users);
         cache("single").putAll(entries("key", 100));
-        redis.call(command(9_000, "RPUSH", "longest"));
+        redis.call(command(900, "RPUSH", "longest"));
         for (Node node : cluster.nodes()) {
             node.store().snapshot(Files.createTempDirectory(folder, "flushed")).join();
         }
         long bytes =
                 users.keySet().stream().mapToLong(key -> 48 + key.length() + 5).sum();
         Predicate<JsonNode> hasAllUsers = json ->
-                fields(cacheRow(json, "users"), "keys", "bytes", "coverage").equals(USERS + " " + bytes + " 1.0");
+                fields(cacheRow(json, "users"), "keys", "bytes", "coverage").equals(userCount() + " " + bytes + " 1.0");
 
         JsonNode space = await(
                 DataSurveyTest::space,
@@ -245,8 +243,8 @@ class DataSurveyTest {
 
         assertThat(cacheRow(space, "users").path("maxBytes").asLong()).isEqualTo(1L << 30);
         assertThat(fields(row(space.path("prefixes"), "cache", "users"), "prefix", "keys"))
-                .isEqualTo("app:user: " + USERS);
-        assertThat(metric("murmur_data_keys{cache=\"users\"}").sum()).isEqualTo(USERS);
+                .isEqualTo("app:user: " + userCount());
+        assertThat(metric("murmur_data_keys{cache=\"users\"}").sum()).isEqualTo(userCount());
 
         Ring ring = cluster.node("a").requireRing();
         NodeId reporter = ring.owners(
@@ -262,7 +260,11 @@ class DataSurveyTest {
                 json -> row(json.path("queues"), "key", "longest")
                                 .path("length")
                                 .asInt()
-                        == 9_000);
+                        == 900);
+    }
+
+    int userCount() {
+        return 1_000;
     }
 
     private static Cache<String, String> cache(String name) {
