@@ -2,6 +2,8 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.admin.BackupCommand;
+import io.murmur.cli.admin.ExportCommand;
 import io.murmur.cli.backup.BackupKey;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
@@ -22,16 +24,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Tests the options {@code --key-file} and {@code --keep} of the backup commands. */
 @Timeout(180)
 class EncryptedBackupTest {
+
+    private static final CommandLine.IExecutionExceptionHandler ON_FAILURE =
+            Main.commandLine().getExecutionExceptionHandler();
 
     @TempDir
     private Path folder = Path.of(".");
@@ -42,10 +49,12 @@ class EncryptedBackupTest {
     /** Runs a command, whose words have no spaces, asserts its exit code and returns its output. */
     private static String run(int exitCode, String line) {
         StringWriter out = new StringWriter();
-        int code = Main.commandLine()
+        // Building the whole command line each time would take most of this test's time.
+        int code = new CommandLine(line.startsWith("export") ? new ExportCommand() : new BackupCommand())
+                .setExecutionExceptionHandler(ON_FAILURE)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
-                .execute(line.split(" "));
+                .execute(line.substring(line.indexOf(' ') + 1).split(" "));
         assertThat(code).as(out.toString()).isEqualTo(exitCode);
         return out.toString();
     }
@@ -123,14 +132,16 @@ class EncryptedBackupTest {
 
     @Test
     @Tag("soak")
+    @Timeout(600)
     @ExtendWith(TestBucket.Extension.class)
     void restoresLargeEncryptedBackupAndArchiveFromBucket(TestBucket bucket) throws Exception {
         String at = bucket.url("shop") + newKey("key");
-        try (TestCluster cluster = TestCluster.started(folder.resolve("nodes"), "a");
+        try (TestCluster cluster =
+                        TestCluster.started(folder.resolve("nodes"), Map.of("storage.memtable-bytes", "256MiB"), "a");
                 MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
-            // The SSTable is larger than one part of an upload or download.
-            for (int i = 0; i < 100; i++) {
+            // An SSTable is larger than one part of an upload or download.
+            for (int i = 0; i < 200; i++) {
                 redis.run("SET large" + i + " " + "secret".repeat(20_000));
             }
             run(0, "backup create " + at + http(cluster));

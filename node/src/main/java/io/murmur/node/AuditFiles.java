@@ -49,10 +49,13 @@ final class AuditFiles implements AuditOutput {
         }
     }
 
-    /** Logs a failure of an appender. Logback limits how often it reports those. */
+    /** Logs a failure of an appender, which Logback does not throw. */
     private static void report(Status status) {
-        if (status.getLevel() == Status.ERROR) {
-            LOG.error("the audit log may lose events: {}", status.getMessage(), status.getThrowable());
+        if (status.getLevel() >= Status.WARN) {
+            LOG.error(
+                    "the audit log cannot be written or rotated; check its disk: {}",
+                    status.getMessage(),
+                    status.getThrowable());
         }
     }
 

@@ -50,7 +50,7 @@ final class AuditLogs {
         }
         try {
             return new AuditFiles(directory, settings.maxBytes());
-        } catch (NoClassDefFoundError e) {
+        } catch (LinkageError e) {
             // An application that embeds a node may have another logging backend than Logback.
             Logger logger = LoggerFactory.getLogger(AuditLog.class);
             return (isAdmin, line) -> logger.info("{}", line);

@@ -3,12 +3,18 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.node.config.AuditSettings;
+import io.murmur.node.config.NodeConfiguration;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class AuditFilesTest {
@@ -34,6 +40,35 @@ class AuditFilesTest {
         assertThat(files).hasSize(10);
         // Each file may exceed its share by one line.
         assertThat(Arrays.stream(files).mapToLong(File::length).sum()).isBetween(9_000L, 11_000L);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void reportsFullDiskWithoutThrowing() throws IOException {
+        Files.createSymbolicLink(folder.resolve("access.log"), Path.of("/dev/full"));
+        try (LogLines log = new LogLines(AuditFiles.class.getName());
+                AuditFiles files = new AuditFiles(folder, 20_000)) {
+            assertThat(log.lines()).isEmpty();
+
+            files.write(false, "lost");
+
+            assertThat(log.has("ERROR", "check its disk", "access.log")).isTrue();
+        }
+    }
+
+    @Test
+    void settingSelectsDestination() throws IOException {
+        try (TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of())) {
+            NodeConfiguration on = cluster.configuration("a", "audit.log", "on", "audit.max-bytes", "1MiB");
+
+            assertThat(on.audit()).isEqualTo(new AuditSettings(on.data().resolve("audit"), 1 << 20));
+            assertThat(cluster.configuration("a", "audit.log", "/logs").audit())
+                    .isEqualTo(new AuditSettings(Path.of("/logs"), 200 << 20));
+            assertThat(cluster.configuration("a", "audit.log", "stdout").audit())
+                    .isEqualTo(new AuditSettings(null, 200 << 20));
+            assertThat(cluster.configuration("a", "audit.log", "off").audit()).isNull();
+            assertThat(cluster.configuration("a").audit()).isNull();
+        }
     }
 
     @Test

@@ -192,7 +192,7 @@ public final class BackupRepository {
         } catch (JsonProcessingException e) {
             throw damaged(manifest, e);
         } catch (BackupStore.Modified e) {
-            throw new IOException(e.getMessage() + "; move it away, and use another backup", e);
+            throw new IOException(e.getMessage() + ", or move it away and use another backup", e);
         }
         throw damaged(manifest, null);
     }

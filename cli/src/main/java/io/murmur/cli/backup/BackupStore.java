@@ -115,7 +115,10 @@ interface BackupStore {
         private static final long serialVersionUID = 1L;
 
         Modified(String location, Throwable cause) {
-            super(location + " was modified, truncated or replaced after it was encrypted", cause);
+            super(
+                    location
+                            + " was modified, truncated or replaced after it was encrypted; put an intact copy in its place",
+                    cause);
         }
     }
 

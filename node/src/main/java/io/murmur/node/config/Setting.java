@@ -154,8 +154,8 @@ public enum Setting {
     AUDIT_LOG(
             "audit.log",
             "",
-            "directory for the audit log of logins, denials and administration, or 'stdout', or 'off'; by default 'audit'"
-                    + " in the data directory, unless security is off"),
+            "where to record logins, denials and administration: on (in 'audit' in the data directory), another"
+                    + " directory, stdout, or off; by default on unless security is off"),
     AUDIT_MAX_BYTES("audit.max-bytes", "200MiB", "maximum size of the audit log's files; the oldest are deleted"),
     MAX_KEY_BYTES("limits.max-key-bytes", "64KiB", "maximum key size; larger keys are rejected; at most 64KiB"),
     MAX_VALUE_BYTES(
