@@ -13,7 +13,7 @@ import io.murmur.security.audit.AuditLog;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Records the denied and the administrative requests of one Java client in the audit log. Thread-safe. */
@@ -61,9 +61,9 @@ final class ClientAudit {
     }
 
     /** Returns a function that returns its reply unchanged, and records the request if it is administrative. */
-    UnaryOperator<ClientReply> recorder(ClientRequest request, @Nullable User user) {
+    Function<ClientReply, @Nullable ClientReply> recorder(ClientRequest request, @Nullable User user) {
         if (!isAdministration(request)) {
-            return UnaryOperator.identity();
+            return reply -> reply;
         }
         // The function must not retain the request's value.
         String action = action(request);

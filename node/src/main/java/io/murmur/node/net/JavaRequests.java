@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CaseFormat;
 import com.google.common.collect.Iterables;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.monitor.SlowRequest;
@@ -57,13 +58,15 @@ final class JavaRequests {
         };
     }
 
+    /** Returns the cache of a request without keys, unless the client has sent an invalid name. */
     private static @Nullable String cacheOf(ClientRequest request) {
-        return switch (request) {
+        String name = switch (request) {
             case ClientRequest.Clear clear -> clear.cache();
             case ClientRequest.GetKeys keys -> keys.cache();
             case ClientRequest.GetChanges changes -> changes.cache();
-            case ClientRequest.ManageCache manage -> manage.cache().isEmpty() ? null : manage.cache();
+            case ClientRequest.ManageCache manage -> manage.cache();
             default -> null;
         };
+        return name != null && CacheSettings.isValidName(name) ? name : null;
     }
 }

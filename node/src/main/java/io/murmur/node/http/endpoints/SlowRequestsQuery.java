@@ -69,7 +69,7 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
         /** Writes what the client may see, and returns whether that is everything. */
         boolean write(ObjectNode json, KeyNames keys) {
             if (key == null) {
-                json.put("cache", printable(cache));
+                json.put("cache", cache);
                 return keys.mayRead(cache);
             }
             keys.write(json, cache, key);
@@ -124,7 +124,7 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
         fields.putObject("client")
                 .put("address", request.client().address())
                 .put("user", request.client().user())
-                .put("name", printable(request.client().name()));
+                .put("name", KeyNames.printable(request.client().name().getBytes(UTF_8)));
         writeTimes(fields, entry.times());
         Subject subject = request.cache() == null ? null : new Subject(request.cache(), request.key());
         Trace trace = entry.times().trace();
@@ -134,10 +134,6 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
         ObjectNode steps = JsonNodeFactory.instance.objectNode();
         TraceJson.writeWithoutKey(steps, trace, ring.get());
         return new Line(entry.unixMillis(), fields, subject, steps, Subject.of(trace.key()));
-    }
-
-    private static String printable(String text) {
-        return KeyNames.printable(text.getBytes(UTF_8));
     }
 
     /** Writes the parts of a duration, so that they add up to it after rounding. */

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a request in the {@link SlowLog}. The constructor truncates all parts, so that an entry stays small.
+ * Describes a request in the {@link SlowLog}. The constructor limits the size of all parts.
  *
  * @param command the name of the Redis command or of the Java client's request, in lower case
  * @param isFast whether Redis counts the command as one that takes constant or logarithmic time
@@ -56,14 +56,25 @@ public record SlowRequest(
      */
     public record Client(String address, @Nullable String user, String name) {
         public Client {
-            name = truncated(name);
+            name = name.substring(0, Math.min(name.length(), MAX_NAME_CHARS));
         }
     }
 
-    public SlowRequest {
-        arguments = truncated(arguments);
-        cache = cache == null ? null : truncated(cache);
-        key = key == null || key.length > MAX_KEY_BYTES ? null : key;
+    public SlowRequest(
+            Protocol protocol,
+            String command,
+            boolean isFast,
+            List<byte[]> arguments,
+            @Nullable String cache,
+            byte @Nullable [] key,
+            Client client) {
+        this.protocol = protocol;
+        this.command = command;
+        this.isFast = isFast;
+        this.arguments = truncated(arguments);
+        this.cache = cache;
+        this.key = key == null || key.length > MAX_KEY_BYTES ? null : key;
+        this.client = client;
     }
 
     /** Describes a Redis command. Call it on the session's event loop. */
@@ -89,10 +100,6 @@ public record SlowRequest(
                 + arguments.stream()
                         .mapToLong(argument -> OVERHEAD_BYTES + argument.length)
                         .sum();
-    }
-
-    private static String truncated(String name) {
-        return name.length() <= MAX_NAME_CHARS ? name : name.substring(0, MAX_NAME_CHARS);
     }
 
     private static List<byte[]> truncated(List<byte[]> arguments) {
