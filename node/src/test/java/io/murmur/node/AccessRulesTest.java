@@ -444,7 +444,7 @@ class AccessRulesTest {
             removed.send("BLPOP", "list", "0");
             awaitReply(root, "INFO clients", "blocked_clients:1");
             grant(KEYS, CHANNELS);
-            assertThat(removed.receive()).startsWith("(error) NOPERM");
+            assertThat(removed.receive()).isEqualTo("nil");
             assertThat(removed.isClosed()).isTrue();
         }
     }

@@ -36,11 +36,6 @@ public record User(
         this(name, secret, permissions, KeyRules.NONE, ChannelRules.ALL);
     }
 
-    /** Returns a copy that may do nothing. */
-    public User withoutPermissions() {
-        return new User(name, secret, Map.of(), KeyRules.NONE, ChannelRules.NONE);
-    }
-
     /**
      * Returns whether this user has a permission on a whole cache. Permissions on a cache extend to its numbered
      * databases.

@@ -160,8 +160,7 @@ final class ConnectionAuth {
             return true;
         }
         server.logRejection(session, "user '" + before.name() + "' was removed or has a new secret");
-        // The connection stays open until its commands have completed, and a blocked one must not complete normally.
-        setUser(before.withoutPermissions());
+
         return false;
     }
 }

@@ -633,6 +633,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     void revalidateUser() {
         channel.eventLoop().execute(() -> {
             if (!auth.revalidate()) {
+                // Running commands complete, but blocked ones time out, and the client receives no more messages.
+                isDraining = true;
+                session.release();
+                server.host().channels().removeAll(session);
                 stopStartingCommands();
             } else if (waiting != null) {
                 waiting = waiting.recheckPermissions(session, AccessDenial::error);
