@@ -38,6 +38,9 @@ final class AdminHttpClient {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 
+    /** Includes the TLS handshake. The first one takes seconds in a JVM that has little CPU. */
+    private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
     /** Exceeds the time for which a member waits for the answers of its peers. */
     private static final Duration MEMBER_VIEW_TIMEOUT = Duration.ofSeconds(3);
 
@@ -416,7 +419,7 @@ final class AdminHttpClient {
             HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2));
             SSLContext tls = login.tls();
             if (tls != null) {
-                builder.sslContext(tls);
+                builder.sslContext(tls).connectTimeout(TLS_CONNECT_TIMEOUT);
             }
             client = builder.build();
             http = client;

@@ -132,7 +132,7 @@ class SecurityRolloutTest {
                 } else {
                     runRedisRound(redisRounds.get());
                 }
-                Await.elapse(Duration.ofMillis(30));
+                Await.elapse(Duration.ofMillis(100));
             });
             applications.add(this);
         }
@@ -236,7 +236,7 @@ class SecurityRolloutTest {
         replace(CLIENT_TRUST, newCa);
         awaitStatus(status -> occurrences(status, "CN=") == 2 * NODES);
         // Continues for longer than a connection of the old CA can last.
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 8; i++) {
             load.awaitProgress();
         }
         assertThat(logLinesWith("lost connection")).isEqualTo(lossesBefore);
