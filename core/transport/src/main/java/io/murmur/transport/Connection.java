@@ -59,8 +59,6 @@ public final class Connection {
     /** Separates the write numbers of successive sockets; see {@link #lastWrite}. */
     private static final long WRITES_PER_SOCKET = 1L << 40;
 
-    private static final Runnable NOTHING = () -> {};
-
     /** The machine-readable reason why a connection is not ready. */
     public enum FailureKind {
         /** A failure that may resolve itself, for example while a node starts. */
@@ -115,7 +113,7 @@ public final class Connection {
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
 
     /** Cancels the current step towards a connection: the backoff, the preparation or the TCP handshake. */
-    private Runnable cancelConnecting = NOTHING;
+    private Runnable cancelConnecting = () -> {};
 
     /** Whether an attempt is between its preparation and the end of its handshake. */
     private boolean isConnecting;
@@ -308,7 +306,7 @@ public final class Connection {
 
     private void onAttemptFailed(String reason, FailureKind kind) {
         isConnecting = false;
-        cancelConnecting = NOTHING;
+        cancelConnecting = () -> {};
         if (channel == null) {
             onDisconnected(reason, kind);
         } else if (!closed) {
@@ -443,7 +441,7 @@ public final class Connection {
             }
             isHandshakeComplete = true;
             isConnecting = false;
-            cancelConnecting = NOTHING;
+            cancelConnecting = () -> {};
             channel = socket;
             outbox = fresh;
             plaintextReason = fallbackReason;
