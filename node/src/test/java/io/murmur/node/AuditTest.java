@@ -60,6 +60,7 @@ class AuditTest {
         files.writeUsers(
                 SecurityFiles.user("root", "{ \"*\": [admin] }"),
                 SecurityFiles.user("rita", "{ default: [read] }"),
+                SecurityFiles.user("shop", "{ default: ['~shop:*'] }") + "  channels: ['&shop:*']\n",
                 SecurityFiles.user("walter", "{ default: [read, write] }"));
         tls = files.clientTls();
         cluster = new TestCluster(folder, List.of("a"), files.settings());
@@ -270,6 +271,26 @@ class AuditTest {
                 "admin|root|cluster|create-cache|java||success",
                 "admin|root|cluster|clear-cache|java||success",
                 "admin|root|cluster|drop-cache|java||success");
+    }
+
+    @Test
+    void recordsDenialsByKeyAndChannelRules() throws IOException {
+        try (RespClient redis = redis("shop");
+                MurmurClient java = java("shop", "shopshop")) {
+            redis.run("GET other");
+            redis.run("EVAL return{redis.pcall('get','scripted')} 0");
+            redis.run("PUBLISH news secret");
+            assertThatThrownBy(() -> java.topic("news", Codec.string()).publish("secret"))
+                    .isInstanceOf(UnauthorizedException.class);
+        }
+        http("GET /keys/default/other", "shop:shopshop", "");
+
+        awaitEvents(
+                "permission|shop|redis|get|default|other|denied",
+                "permission|shop|redis|get|default|scripted|denied",
+                "permission|shop|redis|publish|default|news|denied",
+                "permission|shop|cluster|publish|",
+                "permission|shop|http|GET /keys/{cache}/{key}|default|other|denied");
     }
 
     @Test

@@ -101,7 +101,7 @@ public final class BackupRepository {
     }
 
     /**
-     * Returns the name under which a node's file is backed up. With encryption, it has a keyed hash in place of the
+     * Returns the name under which a node's file is backed up. With encryption, it has a keyed hash instead of the
      * checksum, which would reveal something about the content.
      */
     public String nameOf(String node, int checksum, String file) {
