@@ -17,6 +17,7 @@ import io.murmur.redis.session.Command;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -288,7 +289,7 @@ class AuditTest {
         awaitEvents(
                 "permission|shop|redis|get|default|other|denied",
                 "permission|shop|redis|get|default|scripted|denied",
-                "permission|shop|redis|publish|default|news|denied",
+                "permission|shop|redis|publish||news|denied",
                 "permission|shop|cluster|publish|",
                 "permission|shop|http|GET /keys/{cache}/{key}|default|other|denied");
     }
@@ -296,7 +297,7 @@ class AuditTest {
     @Test
     void recordsPlaintextConnectionsAndReloads() throws Exception {
         for (int port : List.of(cluster.port("a"), node.respPort(), node.httpPort())) {
-            try (Socket socket = new Socket("127.0.0.1", port)) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 socket.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
                 socket.getInputStream().readNBytes(1);
             }

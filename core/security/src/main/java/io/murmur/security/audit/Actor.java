@@ -4,7 +4,6 @@ import io.murmur.protocol.WireCredentials;
 import io.murmur.security.User;
 import io.murmur.security.Users;
 import io.murmur.security.audit.AuditEvent.Outcome;
-import io.murmur.security.audit.AuditEvent.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,22 +52,22 @@ public record Actor(Protocol protocol, String user, String address) {
 
     /** Returns the event of a successful login. */
     public AuditEvent loggedIn() {
-        return new AuditEvent(Type.LOGIN, this, "login", "", "", Outcome.SUCCESS, "");
+        return new AuditEvent(AuditEvent.Type.LOGIN, this, "login", "", "", Outcome.SUCCESS, "");
     }
 
     /** Returns the event of a failed login. */
     public AuditEvent failedLogin(String reason) {
-        return new AuditEvent(Type.LOGIN, this, "login", "", "", Outcome.DENIED, reason);
+        return new AuditEvent(AuditEvent.Type.LOGIN, this, "login", "", "", Outcome.DENIED, reason);
     }
 
     /** Returns the event of a connection that is rejected or closed for a reason other than a failed login. */
     public AuditEvent rejected(String reason) {
-        return new AuditEvent(Type.CONNECTION, this, "connect", "", "", Outcome.DENIED, reason);
+        return new AuditEvent(AuditEvent.Type.CONNECTION, this, "connect", "", "", Outcome.DENIED, reason);
     }
 
     /** Returns the event of a request that lacks a permission. */
     public AuditEvent denied(String action, String cache, String target, String reason) {
-        return new AuditEvent(Type.PERMISSION, this, action, cache, target, Outcome.DENIED, reason);
+        return new AuditEvent(AuditEvent.Type.PERMISSION, this, action, cache, target, Outcome.DENIED, reason);
     }
 
     /**
@@ -76,7 +75,8 @@ public record Actor(Protocol protocol, String user, String address) {
      *
      * @param error the error's code, or null on success; not its message, which may quote a secret
      */
-    public AuditEvent completed(Type type, String action, String cache, String target, @Nullable String error) {
+    public AuditEvent completed(
+            AuditEvent.Type type, String action, String cache, String target, @Nullable String error) {
         return error == null
                 ? new AuditEvent(type, this, action, cache, target, Outcome.SUCCESS, "")
                 : new AuditEvent(type, this, action, cache, target, Outcome.FAILURE, error);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.murmur.security.audit.AuditEvent.Outcome;
-import io.murmur.security.audit.AuditEvent.Type;
 import io.murmur.security.audit.EventWindow.Line;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -38,7 +37,7 @@ public final class AuditLog implements AutoCloseable {
     private static final long WINDOW_SECONDS = 60;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
-    private record Kind(Type type, Outcome outcome, boolean isAnonymous) {}
+    private record Kind(AuditEvent.Type type, Outcome outcome, boolean isAnonymous) {}
 
     private final AclLog aclLog;
     private final LongSupplier wallMillis;
@@ -76,7 +75,7 @@ public final class AuditLog implements AutoCloseable {
 
     /** Records an event. */
     public void record(AuditEvent event) {
-        if (event.outcome() != Outcome.DENIED || event.type() == Type.CONNECTION) {
+        if (event.outcome() != Outcome.DENIED || event.type() == AuditEvent.Type.CONNECTION) {
             write(event);
             return;
         }
@@ -84,7 +83,7 @@ public final class AuditLog implements AutoCloseable {
         record(
                 event,
                 new AclLog.Details(
-                        event.type() == Type.LOGIN ? "auth" : "command",
+                        event.type() == AuditEvent.Type.LOGIN ? "auth" : "command",
                         "toplevel",
                         event.action(),
                         actor.user(),
@@ -182,7 +181,7 @@ public final class AuditLog implements AutoCloseable {
         }
 
         void write(Line line) {
-            boolean isAdmin = line.event().type() == Type.ADMIN;
+            boolean isAdmin = line.event().type() == AuditEvent.Type.ADMIN;
             try {
                 output.write(isAdmin, format(line, isAdmin ? ++adminLines : ++otherLines));
             } catch (IOException | RuntimeException e) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.murmur.security.audit.AuditEvent.Type;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,7 +95,7 @@ class AuditLogTest {
             log.record(new Actor(Actor.Protocol.HTTP, "", "host" + i).denied("GET /ring", "", "", "401"));
         }
         log.record(RITA.denied("get", "orders", "salary", "no"));
-        log.record(RITA.completed(Type.ADMIN, "flushdb", "orders", "", null));
+        log.record(RITA.completed(AuditEvent.Type.ADMIN, "flushdb", "orders", "", null));
 
         List<JsonNode> events = close();
         assertThat(events).hasSize(EventWindow.MAX_EVENTS + 4);
