@@ -518,8 +518,7 @@ class AccessRulesTest {
         cache.put("a:3", "tagged", RequestOptions.defaults().tags("a:tag"));
         cache.invalidateTag("a:tag");
         assertThat(cache.get("a:3")).isEmpty();
-        client.lock("a:lock").lock();
-        client.lock("a:lock").unlock();
+        assertThat(client.lock("a:lock").tryLock()).isTrue();
         QueueView<String> queue = cache.queueView(
                 "a:queue",
                 Codec.string(),
