@@ -110,7 +110,8 @@ groups:
           summary: "{{ $labels.instance }} has kept data that it no longer owns for two hours"
           runbook: docs/guides/alerts.md#murmurcleanupstalled
       - alert: MurmurQueueBehind
-        expr: max by (job, namespace, cache, kind) (murmur_queue_oldest_age_seconds{kind!="list"}) > 300
+        # The range bridges the time that another node needs to find the queue after a failure or restart.
+        expr: max by (job, namespace, cache, kind) (max_over_time(murmur_queue_oldest_age_seconds{kind!="list"}[3m])) > 300
         for: 5m
         labels: {severity: warning}
         annotations:

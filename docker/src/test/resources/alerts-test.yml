@@ -127,11 +127,11 @@ tests:
       - eval_time: 140m
         expr: count(ALERTS{alertname="MurmurCleanupStalled", alertstate="firing"})
         exp_samples: [{labels: '{}', value: 1}]
-  # Node b takes over the stream after 18 minutes, which must not restart the alert. An old list is no fault.
+  # Node b takes over the stream after a gap, which must not restart the alert. An old list is no fault.
   - interval: 1m
     input_series:
       - {series: 'murmur_queue_oldest_age_seconds{instance="a", cache="jobs", kind="stream"}', values: 0x9 60+60x7 0x30}
-      - {series: 'murmur_queue_oldest_age_seconds{instance="b", cache="jobs", kind="stream"}', values: 0x17 540+60x30}
+      - {series: 'murmur_queue_oldest_age_seconds{instance="b", cache="jobs", kind="stream"}', values: 0x18 600+60x29}
       - {series: 'murmur_queue_oldest_age_seconds{instance="a", cache="jobs", kind="list"}', values: 9000x48}
     promql_expr_test:
       - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurQueueBehind"}', exp_samples: []}

@@ -37,6 +37,11 @@ public record KeyRule(String pattern, Set<Permission> permissions) {
         return RulePatterns.matches(pattern, key);
     }
 
+    /** Returns true only if all keys that start with the prefix match. */
+    boolean matchesPrefix(byte[] prefix) {
+        return pattern.endsWith("*") && !pattern.endsWith("\\*") && matches(prefix);
+    }
+
     boolean matchesAllKeys() {
         return pattern.equals(RulePatterns.ALL);
     }

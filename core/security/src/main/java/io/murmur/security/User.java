@@ -89,6 +89,12 @@ public record User(
                 || rules(permission, cache).findAny().isPresent();
     }
 
+    /** Returns whether this user has a permission on all keys of a cache that start with a prefix. */
+    public boolean hasPermissionOnPrefix(Permission permission, String cache, byte[] prefix) {
+        return hasPermission(permission, cache)
+                || rules(permission, cache).anyMatch(rule -> rule.matchesPrefix(prefix));
+    }
+
     /** Returns the patterns of the key rules that grant a permission. */
     public List<String> keyPatterns(Permission permission, String cache) {
         return rules(permission, cache).map(KeyRule::pattern).toList();

@@ -34,8 +34,6 @@ final class QueueMonitor implements CellObserver {
     /** How long requests wait for a refresh. Afterwards they get some older values. */
     private static final Duration MAX_WAIT = Duration.ofMillis(600);
 
-    private static final Duration MAX_REST = Duration.ofSeconds(3);
-
     /** The number of keys that are read in one event-loop iteration. */
     private static final int BATCH_SIZE = 32;
 
@@ -52,7 +50,8 @@ final class QueueMonitor implements CellObserver {
     /** The start of the last completed refresh, or of the first one. Null before that. */
     private @Nullable Long refreshedNanos;
 
-    private long nextRefreshNanos;
+    /** The duration of the last completed refresh. */
+    private long busyNanos;
 
     /** The keys that compete with each other. */
     private record Ranking(String cache, WatchedKind kind) {}
@@ -121,15 +120,15 @@ final class QueueMonitor implements CellObserver {
                 callback);
     }
 
-    /** Reads the written and the known keys, unless that has just taken long. Completes within {@link #MAX_WAIT}. */
-    CompletableFuture<Void> refresh() {
+    /** Reads the written and the known keys, unless the pace requires a rest. Completes within {@link #MAX_WAIT}. */
+    CompletableFuture<Void> refresh(SurveyPace pace) {
         if (awaited != null) {
             return awaited;
         }
         long startNanos = now();
         if (refreshedNanos == null) {
             refreshedNanos = startNanos;
-        } else if (startNanos - nextRefreshNanos < 0) {
+        } else if (startNanos - refreshedNanos < busyNanos + pace.refreshRestNanos(busyNanos)) {
             return CompletableFuture.completedFuture(null);
         }
         Set<Key> keys = new LinkedHashSet<>();
@@ -141,8 +140,7 @@ final class QueueMonitor implements CellObserver {
         inBatches(List.copyOf(keys), this::read, () -> {
             findings.values().removeIf(Map::isEmpty);
             refreshedNanos = startNanos;
-            nextRefreshNanos =
-                    now() + Math.min(SurveyPace.INTERACTIVE.restNanos(now() - startNanos), MAX_REST.toNanos());
+            busyNanos = now() - startNanos;
             awaited = null;
             done.complete(null);
         });

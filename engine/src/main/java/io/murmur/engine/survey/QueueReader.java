@@ -57,7 +57,7 @@ final class QueueReader {
                 key.bytes(),
                 group.name(),
                 length(stream),
-                undelivered + due,
+                undelivered + due + (group.delayedCount() == 0 ? 0 : group.dueCount(nowMillis)),
                 group.pendingCount() - group.delayedCount(),
                 areTimes ? Long.valueOf(nowMillis - times.stream().reduce(nowMillis, Math::min)) : null,
                 List.of());

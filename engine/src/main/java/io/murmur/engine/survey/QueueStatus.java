@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the key of the stream or list, or of the consumer group's state
  * @param group null for a list, and for a stream whose groups could not be read
- * @param lag the messages that are due and have not been delivered
+ * @param lag the messages that are due for their first delivery or for a delayed retry
  * @param pending the messages that have been delivered and not acknowledged
  * @param oldestAgeMillis the age of the oldest unprocessed message, or 0 if there is none. It is a lower bound for a
  *     list. For a feed, it is the age of the committed position.

@@ -57,7 +57,7 @@ public final class ShardSurvey {
 
     CompletableFuture<QueueReport> queues(Ring ring, SurveyPace pace) {
         return updateScans(ring, pace)
-                .thenCompose(done -> monitor.refresh())
+                .thenCompose(done -> monitor.refresh(pace))
                 .thenApply(done -> monitor.report(bySkippedOwners.values().stream()
                         .flatMap(scans -> scans.mostComplete().completedPartitions().stream())
                         .toList()));

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +29,14 @@ public record SpaceReport(List<Part> parts) {
                     parts.stream().mapToLong(Part::ageMillis).max().orElse(0),
                     SpaceSummary.sum(parts.stream().map(Part::summary).toList()));
         }
+    }
+
+    /** Adds up the parts whose partitions have all been read, or returns nothing if there is no such part. */
+    public Optional<Part> sumOfCompleteParts() {
+        List<Part> complete = parts.stream()
+                .filter(part -> part.summary.scannedPartitions() == part.partitions.size())
+                .toList();
+        return complete.isEmpty() ? Optional.empty() : Optional.of(Part.sum(complete));
     }
 
     /** Combines the parts of a node's shards. */

@@ -8,9 +8,9 @@ import java.time.Duration;
  */
 public enum SurveyPace {
     /** For a person who waits: a quarter of the time during a scan, and a twelfth on average. */
-    INTERACTIVE(3, 8),
+    INTERACTIVE(3, 8, 3),
     /** For metrics: a twentieth of the time during a scan, and a hundredth on average. */
-    BACKGROUND(19, 80);
+    BACKGROUND(19, 80, 60);
 
     /** Work of this duration is repeated for every request, so that the answers of a small node are current. */
     private static final Duration NEGLIGIBLE = Duration.ofMillis(25);
@@ -22,10 +22,12 @@ public enum SurveyPace {
 
     private final int pauseFactor;
     private final int restFactor;
+    private final long maxRefreshRestNanos;
 
-    SurveyPace(int pauseFactor, int restFactor) {
+    SurveyPace(int pauseFactor, int restFactor, int maxRefreshRestSeconds) {
         this.pauseFactor = pauseFactor;
         this.restFactor = restFactor;
+        this.maxRefreshRestNanos = Duration.ofSeconds(maxRefreshRestSeconds).toNanos();
     }
 
     /** Returns the pause after a step of a scan that has worked for {@code busyNanos} in total. */
@@ -38,5 +40,10 @@ public enum SurveyPace {
     /** Returns the minimum time between the end of some work and its repetition. */
     long restNanos(long busyNanos) {
         return busyNanos < NEGLIGIBLE.toNanos() ? 0 : busyNanos * restFactor;
+    }
+
+    /** Like {@link #restNanos}, but limited, because a refresh of the queues may have waited for a slow replica. */
+    long refreshRestNanos(long busyNanos) {
+        return Math.min(restNanos(busyNanos), maxRefreshRestNanos);
     }
 }

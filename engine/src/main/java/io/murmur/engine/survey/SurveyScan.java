@@ -26,6 +26,8 @@ final class SurveyScan {
     /** How long requests wait for a new scan. Afterwards they get the previous result, or a partial one. */
     private static final Duration MAX_WAIT = Duration.ofMillis(400);
 
+    private static final Duration OVERLOAD_PAUSE = Duration.ofSeconds(1);
+
     private static final int MAX_STEP_ENTRIES = 512;
     private static final int STEP_BYTES = 512 << 10;
 
@@ -127,6 +129,9 @@ final class SurveyScan {
         environment.storage().scan(ring.firstSlot(partition), ring.lastSlot(partition), after, stepEntries, outcome -> {
             if (outcome instanceof Storage.ScanOutcome.CellPage page) {
                 onPage(index, page, stepStartNanos);
+            } else if (outcome instanceof Storage.ScanOutcome.Refused refused
+                    && refused.fault() == Storage.StorageFault.OVERLOADED) {
+                environment.loop().timers().after(OVERLOAD_PAUSE, () -> step(index, after));
             } else {
                 // The result shows that the partition is missing, and the next scan tries again.
                 continueAt(index + 1, null, stepStartNanos);

@@ -33,6 +33,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -132,6 +133,50 @@ class ShardSurveyTest {
     }
 
     @Test
+    void continuesAScanAfterAnOverload() {
+        putStrings(1_000);
+        shard.overloadedScan = 3;
+        space();
+        shard.advance(2_000);
+        long scans = shard.scans;
+
+        assertThat(space().summary().of(CACHE).keys()).isEqualTo(1_000);
+        assertThat(shard.scans).isEqualTo(scans);
+    }
+
+    @Test
+    void keepsTheSizeOfItsOwnPartitionsWhileItScansThoseOfAFailedNode() {
+        putStrings(100);
+        SpaceReport.Part own = space();
+        SpaceReport.Part takenOver = new SpaceReport.Part(List.of("b"), List.of(4), 0, SpaceSummary.sum(List.of()));
+
+        assertThat(new SpaceReport(List.of(own, takenOver)).sumOfCompleteParts())
+                .contains(own);
+        assertThat(new SpaceReport(List.of(takenOver)).sumOfCompleteParts()).isEmpty();
+    }
+
+    @Test
+    void repeatsSlowReadsOfQueuesLessOftenForMetrics() {
+        putStream("jobs", stream -> {});
+        shard.readMillis = 500;
+        queues();
+        shard.advance(5_000);
+
+        assertThat(await(survey.queues(RING, SurveyPace.BACKGROUND)).ageMillis())
+                .isEqualTo(5_500);
+        assertThat(queues().ageMillis()).isEqualTo(500);
+    }
+
+    @Test
+    void sumsDoNotOverflowIfRootsClaimAnySize() {
+        byte[] root = ByteBuffer.allocate(64).putLong(Long.MAX_VALUE).array();
+        put(Key.of(CACHE, "list"), new TypedValue(TypedValue.Kind.PAGED_LIST, root), Cell.NEVER);
+        putStrings(1);
+
+        assertThat(space().summary().of(CACHE).bytes()).isPositive();
+    }
+
+    @Test
     void findsTheOldestOfMoreQueuesThanItCanKeep() {
         for (int queue = 0; queue < 3_000; queue++) {
             long millis = START_MILLIS - 3_000 + queue;
@@ -166,6 +211,7 @@ class ShardSurveyTest {
             ConsumerGroup group = Objects.requireNonNull(stream.group(GROUP));
             StreamId id = new StreamId(START_MILLIS - 900_000, 0);
             stream.add(id, List.of(GROUP, GROUP));
+            group.indexByTime();
             group.deliver(GROUP, 1, true, START_MILLIS);
             group.delay(Objects.requireNonNull(group.pending(id)), START_MILLIS + 1_000);
             stream.delayed()
@@ -174,9 +220,9 @@ class ShardSurveyTest {
         assertBacklog(2, 0, 0, 0L);
 
         shard.advance(3_000);
-        assertBacklog(2, 0, 0, 2_000L);
+        assertBacklog(2, 1, 0, 2_000L);
         shard.advance(3_000);
-        assertBacklog(2, 1, 0, 5_000L);
+        assertBacklog(2, 2, 0, 5_000L);
     }
 
     @Test
@@ -291,6 +337,8 @@ class ShardSurveyTest {
         private long order;
         private long scans;
         private long scanMillis;
+        private long readMillis;
+        private long overloadedScan;
         private int damagedSlot = -1;
 
         void runNext() {
@@ -338,12 +386,15 @@ class ShardSurveyTest {
 
         @Override
         public void read(Key key, Consumer<ReadOutcome> callback) {
-            callback.accept(new ReadOutcome.Found(cells.get(key)));
+            timers().after(Duration.ofMillis(readMillis), () -> callback.accept(new ReadOutcome.Found(cells.get(key))));
         }
 
         @Override
         public void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-            scans++;
+            if (++scans == overloadedScan) {
+                callback.accept(new ScanOutcome.Refused(StorageFault.OVERLOADED, "overloaded"));
+                return;
+            }
             List<KeyedCell> page = (after == null ? cells : cells.tailMap(after, false))
                     .entrySet().stream()
                             .dropWhile(entry -> entry.getKey().slot() < firstSlot)

@@ -53,6 +53,11 @@ public final class KeyNames {
                 || (user != null && !SystemCache.is(cache) && user.hasPermission(Permission.READ, cache, name));
     }
 
+    /** Returns whether the client may read all entries that start with a prefix, and thus see the prefix. */
+    public boolean mayReadPrefix(String cache, byte[] prefix) {
+        return user == null || user.hasPermissionOnPrefix(Permission.READ, cache, prefix);
+    }
+
     /**
      * Puts {@code cache} into a JSON object. If the client may read the entry, also puts {@code key}, which is {@link
      * #printable}, {@code keyBytes}, and {@code href}, the path of the key's details. Otherwise puts {@code "hidden":

@@ -106,7 +106,7 @@ public final class SpaceQuery implements ClusterQuery<SpaceReport> {
                 .forEach(prefix -> {
                     ObjectNode line = lines.addObject().put("cache", prefix.cache());
                     byte[] bytes = prefix.text().getBytes(StandardCharsets.ISO_8859_1);
-                    if (keys.mayRead(prefix.cache(), bytes)) {
+                    if (keys.mayReadPrefix(prefix.cache(), bytes)) {
                         line.put("prefix", KeyNames.printable(bytes));
                     } else {
                         line.put("hidden", true);

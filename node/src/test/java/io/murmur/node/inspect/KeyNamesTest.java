@@ -7,12 +7,17 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.security.ChannelRules;
+import io.murmur.security.KeyRule;
+import io.murmur.security.KeyRules;
 import io.murmur.security.Permission;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class KeyNamesTest {
@@ -49,6 +54,23 @@ class KeyNamesTest {
 
         assertThat(line.path("key").asText()).isEqualTo("k".repeat(512) + "…");
         assertThat(line.path("href").asText()).isEqualTo("/keys/orders/" + "k".repeat(600));
+    }
+
+    @Test
+    void showsAPrefixOnlyIfAllItsKeysAreReadable() {
+        List<KeyRule> rules = Stream.of("shop:*", "*:", "?????")
+                .map(pattern -> new KeyRule(pattern, Set.of(Permission.READ)))
+                .toList();
+        KeyNames names = KeyNames.visibleTo(new User(
+                "olga",
+                SecretHash.OfToken.of("token"),
+                Map.of(),
+                new KeyRules(Map.of("orders", rules)),
+                ChannelRules.ALL));
+
+        assertThat(names.mayReadPrefix("orders", "shop:cart:".getBytes(UTF_8))).isTrue();
+        assertThat(names.mayReadPrefix("orders", "acme:".getBytes(UTF_8))).isFalse();
+        assertThat(names.mayReadPrefix("sessions", "shop:".getBytes(UTF_8))).isFalse();
     }
 
     @Test

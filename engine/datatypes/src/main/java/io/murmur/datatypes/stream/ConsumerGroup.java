@@ -396,7 +396,12 @@ public final class ConsumerGroup {
 
     /** Returns the number of indexed entries that are {@linkplain PendingEntry#isIdle idle}. */
     public long idleCount(long minIdleMillis, long nowMillis) {
-        return endOfTimedOut(minIdleMillis, nowMillis) + endOfDue(nowMillis) - startOfDelayed();
+        return endOfTimedOut(minIdleMillis, nowMillis) + dueCount(nowMillis);
+    }
+
+    /** Returns the number of indexed entries that were {@linkplain #delay delayed} and are due. */
+    public long dueCount(long nowMillis) {
+        return endOfDue(nowMillis) - startOfDelayed();
     }
 
     /** Returns the first {@code limit} indexed IDs: the delayed ones that are due, and then others by delivery time. */

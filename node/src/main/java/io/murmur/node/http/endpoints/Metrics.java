@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
@@ -69,7 +70,7 @@ final class Metrics implements HttpEndpointGroup {
             int damagedSlots,
             Map<String, CacheUsage> caches) {}
 
-    private record NodeSample(List<Sample> samples, Health health, SurveyMetrics survey) {}
+    private record NodeSample(List<Sample> samples, Health health, Optional<SurveyMetrics> survey) {}
 
     @Override
     public void addTo(Routes routes) {
@@ -129,7 +130,9 @@ final class Metrics implements HttpEndpointGroup {
         scrape.gauge(
                 "murmur_disk_free_bytes", "Usable space on the data directory's file system.", data.getUsableSpace());
         caches(scrape, samples);
-        nodeSample.survey().write(scrape, node.caches().names());
+        nodeSample
+                .survey()
+                .ifPresent(survey -> survey.write(scrape, node.caches().names()));
         scrape.gauge(
                 "murmur_store_damaged_slots",
                 "Slots (of 16384) that lost data to a damaged file and await a rebuild.",

@@ -16,28 +16,37 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The metrics of the data that this node reports. Their only labels are the cache and the kind of queue, so they reveal
  * no name of a key, group or lock, and their number does not grow with the data.
  */
-record SurveyMetrics(SpaceReport.Part space, List<QueueReport> shards) {
+record SurveyMetrics(SpaceReport space, List<QueueReport> shards) {
 
-    static CompletableFuture<SurveyMetrics> collect(DataSurvey survey) {
+    private static final Logger LOG = LoggerFactory.getLogger(SurveyMetrics.class);
+
+    /** Returns nothing if the survey fails, so that the scrape still has all other metrics. */
+    static CompletableFuture<Optional<SurveyMetrics>> collect(DataSurvey survey) {
         return survey.space(SurveyPace.BACKGROUND)
                 .thenCombine(
                         survey.queues(SurveyPace.BACKGROUND),
-                        (space, shards) -> new SurveyMetrics(SpaceReport.total(List.of(space)), shards));
+                        (space, shards) -> Optional.of(new SurveyMetrics(space, shards)))
+                .exceptionally(failure -> {
+                    LOG.warn("cannot survey the data; the metrics of sizes, queues and locks are omitted", failure);
+                    return Optional.empty();
+                });
     }
 
     void write(Scrape scrape, Collection<String> caches) {
-        // A partial sum would look like lost data.
-        if (space.summary().scannedPartitions() == space.partitions().size()) {
-            writeSpace(scrape, Maps.toMap(caches, space.summary()::of));
-        }
+        // The sum of a running scan would look like growing data.
+        space.sumOfCompleteParts()
+                .ifPresent(sum -> writeSpace(scrape, Maps.toMap(caches, sum.summary()::of), sum.ageMillis()));
         scrape.gauge(
                 "murmur_queue_length",
                 "Length of the longest list, or stream with a group, that this node reports.",
@@ -64,7 +73,7 @@ record SurveyMetrics(SpaceReport.Part space, List<QueueReport> shards) {
                 maxOfLocks(LockStatus::heldMillis) / 1e3);
     }
 
-    private void writeSpace(Scrape scrape, Map<String, CacheSpace> caches) {
+    private static void writeSpace(Scrape scrape, Map<String, CacheSpace> caches, long ageMillis) {
         scrape.gauge(
                 "murmur_data_keys",
                 "Keys that this node reports. The sum over all nodes counts each key once.",
@@ -86,7 +95,7 @@ record SurveyMetrics(SpaceReport.Part space, List<QueueReport> shards) {
         scrape.gauge(
                 "murmur_data_age_seconds",
                 "Age of the scan behind the other murmur_data metrics, or 0 if nothing has changed since.",
-                space.ageMillis() / 1e3);
+                ageMillis / 1e3);
     }
 
     /** Returns the greatest value for each cache and kind, which is 0 if there is no such queue. */
