@@ -179,9 +179,7 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
         if (line.traced() != null && line.trace() instanceof ObjectNode shared) {
             ObjectNode trace = shared.deepCopy();
             if (!line.traced().write(trace, keys)) {
-                // The message of a failure may quote the key.
-                trace.remove("why");
-                trace.findParents("why").forEach(step -> ((ObjectNode) step).remove("why"));
+                TraceJson.removeFailureMessages(trace);
             }
             json.set("trace", trace);
         }

@@ -18,10 +18,19 @@ final class TraceJson {
 
     /** Adds a trace to the JSON object. Nodes that are not in {@code ring} are shown by id. */
     static void write(ObjectNode json, Trace trace, @Nullable Ring ring, KeyNames keys) {
-        if (keys.write(json, trace.key()).has("key")) {
-            json.put("slot", trace.key().slot());
-        }
+        keys.write(json, trace.key());
         writeWithoutKey(json, trace, ring);
+        if (json.has("key")) {
+            json.put("slot", trace.key().slot());
+        } else {
+            removeFailureMessages(json);
+        }
+    }
+
+    /** Removes the messages of failures from a rendered trace, because they may quote its key. */
+    static void removeFailureMessages(ObjectNode trace) {
+        trace.remove("why");
+        trace.findParents("why").forEach(step -> ((ObjectNode) step).remove("why"));
     }
 
     /** Like {@link #write}, but omits the key. The messages of failures may still quote it. */

@@ -9,12 +9,12 @@ const POLL_MILLIS = 2_000;
 
 /** Formats a value that the node omits if it is unknown. */
 const optional = (value, format) => value === undefined || value === null ? "–" : format(value);
-const rate = value => value > 0 && value < 9.95 ? value.toFixed(1) : count(value);
+const rate = value => value === 0 || value >= 9.95 ? count(value) : value < .05 ? "< 0.1" : value.toFixed(1);
 const millis = value => value > 0 ? duration(value / 1e3) : "0 s";
 const faint = text => el("span", {class: "faint"}, text);
 const hidden = () => el("i", {class: "faint", title: "Names need the read permission"}, "hidden");
 const note = (...parts) => {
-  const text = parts.filter(Boolean).join(" · ");
+  const text = [...new Set(parts)].filter(Boolean).join(" · ");
   return el("small", {title: text}, text);
 };
 
@@ -107,8 +107,8 @@ const QUESTIONS = [
     lists: [
       {field: "latestFirst", rows: 5, empty: "No request has been slow.", columns: [
         ["Latest slow requests", line => [
-          el("b", {}, line.command), " ", line.cache === undefined ? null : keyLink(line),
-          note(clockTime(line.at), `node ${line.node}`, line.protocol, line.client?.user, line.client?.name, line.client?.address)]],
+          el("b", {}, line.command), " ", line.hidden || line.key !== undefined ? keyLink(line) : null,
+          note(clockTime(line.at), `node ${line.node}`, line.protocol, line.client.user, line.client.name, line.client.address)]],
         ["Time", line => duration(line.micros / 1e6)],
         ["Spent mostly on", cause, "wide"],
       ]},
@@ -157,7 +157,7 @@ function createList(card, {field, rows, empty, columns}) {
     const previous = rowsById;
     rowsById = new Map();
     (isExpanded ? lines : lines.slice(0, rows)).forEach((line, place) => {
-      let id = JSON.stringify([line.cache, line.href, line.prefix, line.group, line.node, line.at]);
+      let id = JSON.stringify([line.cache, line.href, line.prefix, line.group, line.node, line.id]);
       if (rowsById.has(id)) id += place;
       const row = previous.get(id) ?? el("tr", {}, ...columns.map(([, , style], index) => index === 0 ? el("th", {scope: "row"}) : el("td", {class: style})));
       rowsById.set(id, row);

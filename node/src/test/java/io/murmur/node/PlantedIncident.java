@@ -1,0 +1,78 @@
+package io.murmur.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.client.Cache;
+import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.RespClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Gives a cluster a hot key, a large key, a slow command, a lagging queue and a held lock, for tools to find. */
+public final class PlantedIncident implements AutoCloseable {
+
+    public static final String HOT_KEY = "product:4711";
+    public static final String LARGE_KEY = "cart:wholesale";
+    public static final int LARGE_KEY_FIELDS = 4000;
+    public static final String SLOW_KEY = "report:daily";
+    public static final String QUEUE = "orders:new";
+    public static final String LOCK = "invoice:42";
+
+    /** Runs for 150 ms by the node's clock, however fast the machine is. */
+    private static final String SLOW_SCRIPT = """
+            local function now() local t = redis.call('TIME') return t[1] * 1e6 + t[2] end
+            local start = now()
+            while now() - start < 150000 do end
+            return redis.call('INCR', KEYS[1])
+            """;
+
+    private final MurmurClient client;
+    private final RespClient redis;
+
+    /** Plants the large key, the queue with a lag of 37 and 3 pending messages, and the lock. */
+    public PlantedIncident(TestCluster cluster) throws IOException {
+        client = cluster.client();
+        redis = new RespClient(cluster.nodes().getLast().respPort());
+        run("CLIENT", "SETNAME", "reporting");
+        List<String> hset = new ArrayList<>(List.of("HSET", LARGE_KEY));
+        IntStream.range(0, LARGE_KEY_FIELDS).forEach(field -> hset.addAll(List.of("item-" + field, "x".repeat(300))));
+        run(hset.toArray(String[]::new));
+        run("EXPIRE", LARGE_KEY, "36000");
+        for (int order = 0; order < 40; order++) {
+            run("XADD", QUEUE, "*", "order", Integer.toString(order));
+        }
+        run("XGROUP", "CREATE", QUEUE, "billing", "0");
+        run("XREADGROUP", "GROUP", "billing", "worker-1", "COUNT", "3", "STREAMS", QUEUE, ">");
+        run("SET", HOT_KEY, "a popular product");
+        client.lock(LOCK).lock();
+    }
+
+    /** Runs a Redis command, which must succeed. */
+    public void run(String... command) {
+        try {
+            assertThat(redis.call(command)).isNotInstanceOf(RespClient.Failure.class);
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Runs a slow script on {@link #SLOW_KEY}. */
+    public void runSlowCommand() {
+        run("EVAL", SLOW_SCRIPT, "1", SLOW_KEY);
+    }
+
+    /** Reads a key many times with the Java client. Repeat it, because a key cools down. */
+    public void heat(String key, int reads) {
+        Cache<String, String> cache = TestCluster.strings(client);
+        IntStream.range(0, reads).mapToObj(i -> cache.async().get(key)).toList().forEach(CompletableFuture::join);
+    }
+
+    @Override
+    public void close() throws IOException {
+        redis.close();
+        client.close();
+    }
+}
