@@ -66,7 +66,7 @@ import java.util.stream.IntStream;
  */
 public final class EngineShard {
 
-    /** A request that moves between event loops faster than this records no wait, which spares it a lock. */
+    /** A request that reaches this shard within this time of its arrival records no wait, which spares it a lock. */
     private static final long MIN_QUEUEING_NANOS = 1_000_000;
 
     private static final int LATENCY_SAMPLE_INTERVAL = 16;
@@ -93,6 +93,11 @@ public final class EngineShard {
     private final boolean isSweepingEnabled;
     private boolean hasRing;
     private int requestCount;
+
+    /** The arrival time of the last request from another thread, and how long it waited for this shard. */
+    private long lastArrivalNanos;
+
+    private long lastQueueingNanos;
     private long synchronousLatencyNanos;
 
     /** Assembles the storage, quorum, cache policies, hints and repair of the shard with this index. */
@@ -297,10 +302,7 @@ public final class EngineShard {
         }
     }
 
-    /**
-     * Coordinates a request from another thread, and passes the reply to {@code callerLoop}. Thread-safe. Most requests take
-     * this path, so it reads the clock only once in each direction.
-     */
+    /** Coordinates a request from another thread, and passes the reply to {@code callerLoop}. Thread-safe. */
     void coordinateFrom(
             Executor callerLoop,
             ClientRequest request,
@@ -309,21 +311,21 @@ public final class EngineShard {
             Consumer<ClientReply> reply) {
         loop.execute(() -> {
             recordQueueing(requester, sinceNanos);
-            coordinate(
-                    request,
-                    sinceNanos,
-                    requester,
-                    response -> callerLoop.execute(() -> {
-                        recordQueueing(requester, sinceNanos);
-                        reply.accept(response);
-                    }));
+            coordinate(request, sinceNanos, requester, response -> callerLoop.execute(() -> reply.accept(response)));
         });
     }
 
+    /**
+     * Records how long a request has waited for this shard. The requests of a pipeline arrive together, and share one clock
+     * reading, because a reading for each would add several percent to the cost of a read from memory.
+     */
     private void recordQueueing(Requester requester, long sinceNanos) {
-        long now = clock.monotonicNanos();
-        if (now - sinceNanos >= MIN_QUEUEING_NANOS) {
-            requester.waits().addWait(WaitCause.QUEUE, sinceNanos, now);
+        if (sinceNanos != lastArrivalNanos) {
+            lastArrivalNanos = sinceNanos;
+            lastQueueingNanos = clock.monotonicNanos() - sinceNanos;
+        }
+        if (lastQueueingNanos >= MIN_QUEUEING_NANOS) {
+            requester.waits().addWait(WaitCause.QUEUE, sinceNanos, sinceNanos + lastQueueingNanos);
         }
     }
 

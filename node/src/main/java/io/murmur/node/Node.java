@@ -329,7 +329,6 @@ public final class Node implements NodeView, AutoCloseable {
                 clock,
                 ClusterInspector.TIMEOUT));
         engine.onInspect(created::receive);
-        created.register(new SecurityQuery(security));
         return created;
     }
 
@@ -339,6 +338,7 @@ public final class Node implements NodeView, AutoCloseable {
         inspector.register(new SpaceQuery(engine, caches));
         inspector.register(new QueuesQuery(engine, server.leaseClients()::claimsByClient));
         inspector.register(new SlowRequestsQuery(slowLog, engine::ring));
+        inspector.register(new SecurityQuery(security));
     }
 
     @Override

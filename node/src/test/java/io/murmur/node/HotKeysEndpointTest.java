@@ -9,6 +9,8 @@ import io.murmur.client.Codec;
 import io.murmur.client.FencedLock;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.SetView;
+import io.murmur.client.internal.DefaultClientBuilder;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,12 +40,21 @@ class HotKeysEndpointTest {
             cluster.awaitLinks();
             sendRequests(cluster);
 
-            checkAnswer(Http.getJson(cluster.node("c"), "/inspect/hot-keys"));
+            // The first query initializes Jackson, which can outlast the timeout for a node's answer on a busy machine.
+            AtomicReference<JsonNode> answer = new AtomicReference<>();
+            Await.until("all nodes have answered", () -> {
+                answer.set(Http.getJson(cluster.node("c"), "/inspect/hot-keys"));
+                return answer.get().get("missing").isEmpty();
+            });
+            checkAnswer(answer.get());
         }
     }
 
     private static void sendRequests(TestCluster cluster) throws Exception {
-        cluster.configureClients(builder -> builder.requestTimeout(Duration.ofMinutes(1)));
+        // By default, a client also sends a slow request to another node, which counts it again.
+        cluster.configureClients(builder -> ((DefaultClientBuilder) builder)
+                .minAttemptTimeout(Duration.ofMinutes(1))
+                .requestTimeout(Duration.ofMinutes(1)));
         try (MurmurClient client = cluster.client();
                 MurmurClient otherClient = cluster.client();
                 RespClient redis = new RespClient(cluster.node("a").respPort());
@@ -60,7 +72,6 @@ class HotKeysEndpointTest {
     }
 
     private static void checkAnswer(JsonNode answer) {
-        assertThat(answer.get("missing")).isEmpty();
         assertThat(summarize(answer.get("keys")))
                 .isEqualTo(Map.ofEntries(
                         Map.entry("hot", "20 reads"),

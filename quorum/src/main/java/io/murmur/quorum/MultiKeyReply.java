@@ -5,10 +5,12 @@ import io.murmur.model.Invariants;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
+import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the per-key results of a multi-key request, in request order. */
 final class MultiKeyReply {
@@ -23,7 +25,6 @@ final class MultiKeyReply {
      * Creates a collector for {@code size} results. Runs the callback immediately if {@code size} is 0.
      *
      * @param maxBytes the maximum total size of the values; keys beyond this limit fail
-     *
      */
     MultiKeyReply(int size, long maxBytes, WaitRecorder waits, Consumer<List<Result>> callback) {
         this.waits = waits;
@@ -38,13 +39,26 @@ final class MultiKeyReply {
 
     /** Returns the callback for the result of the key at {@code index}. */
     Caller entry(int index) {
-        return Caller.of(waits, (result, trace) -> {
-            Invariants.check(results[index] == null, "a key of a request completed twice");
-            results[index] = enforceSizeLimit(result);
-            if (--pendingResults == 0) {
-                complete();
+        // Caller.of would allocate two objects for each key.
+        return new Caller() {
+            @Override
+            public void complete(Result result, @Nullable TraceRecorder trace) {
+                add(index, result);
             }
-        });
+
+            @Override
+            public WaitRecorder waits() {
+                return waits;
+            }
+        };
+    }
+
+    private void add(int index, Result result) {
+        Invariants.check(results[index] == null, "a key of a request completed twice");
+        results[index] = enforceSizeLimit(result);
+        if (--pendingResults == 0) {
+            complete();
+        }
     }
 
     private Result enforceSizeLimit(Result result) {

@@ -159,7 +159,11 @@ public final class ClusterInspector {
         if (ring != null) {
             for (Member member : ring.participants()) {
                 if (!member.id().equals(environment.self())) {
-                    replies.put(member.name(), call(name, query -> send(ring, member.id(), query)));
+                    // While a node replaces a dead one, the ring has both, often with the same name.
+                    String label = replies.containsKey(member.name())
+                            ? member.name() + " (" + member.id().abbreviated() + ")"
+                            : member.name();
+                    replies.put(label, call(name, query -> send(ring, member.id(), query)));
                 }
             }
         }

@@ -12,13 +12,16 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
+import io.murmur.model.ring.RingSteps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -146,6 +149,18 @@ class ClusterInspectorTest {
         assertThat(response.join().path("words").asText()).isEqualTo("ac");
         assertThat(response.join().path("missing"))
                 .hasToString("[{\"node\":\"b\",\"reason\":\"the node is down or unreachable\"}]");
+    }
+
+    @Test
+    void distinguishesADeadNodeFromItsReplacementWithTheSameName() throws RingSteps.Refused {
+        Member replacement = new Member(id("d"), "b", "other-host", 7000, "region", "zone-b", 1);
+        ring = RingSteps.start(Objects.requireNonNull(ring), new RingChange.Replace(id("b"), replacement));
+        down.add(id("b"));
+
+        JsonNode response = ask("a").join();
+
+        assertThat(response.path("words").asText()).contains("d").hasSize(3);
+        assertThat(reasons(response)).containsExactly("the node is down or unreachable");
     }
 
     @Test

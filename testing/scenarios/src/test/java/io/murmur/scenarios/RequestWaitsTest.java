@@ -13,6 +13,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.datatypes.page.AtomicExecutor;
+import io.murmur.engine.Engine;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -183,6 +184,28 @@ class RequestWaitsTest {
         });
 
         assertThat(transaction.times().queueNanos()).isGreaterThanOrEqualTo(DELAY.toNanos());
+    }
+
+    @Test
+    void pipelinedRequestsThatReachTheirShardLateCountAsQueueing() {
+        List<Timed> reads = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            reads.add(new Timed((process, timer, onEnd) -> {
+                Engine engine = process.engine();
+                Loop other = engine.shards().stream()
+                        .filter(shard -> !shard.equals(engine.shardOf(A)))
+                        .findFirst()
+                        .orElseThrow()
+                        .loop();
+                long now = process.monotonicNanos();
+                ClientRequest get = new ClientRequest.Get(0, 0, now + TIMEOUT.toNanos(), A, Consistency.QUORUM);
+                Runnable call = () -> engine.call(get, now, Requester.unknown(timer), other, reply -> onEnd.run());
+                other.run(() -> other.timers().after(DELAY, call));
+            }));
+        }
+
+        assertThat(reads)
+                .allSatisfy(read -> assertThat(read.times().queueNanos()).isGreaterThan(MOST_OF_DELAY));
     }
 
     @Test

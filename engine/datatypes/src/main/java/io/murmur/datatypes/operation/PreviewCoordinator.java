@@ -111,6 +111,8 @@ public final class PreviewCoordinator {
 
     private void keep(CopyId id, StagedKey staged, int writes) {
         remove(id);
+        // The last request's executor refers to that whole request, which the copy's weight does not include.
+        staged.continueIn(new StagedKey.Environment(settings, limits, store.newOperation(loop), clock.wallMillis()));
         long weight = COPY_OVERHEAD_BYTES + staged.weightBytes();
         while (!copies.isEmpty() && bytes + weight > maxBytes) {
             remove(copies.firstEntry().getKey());

@@ -72,8 +72,7 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
                 json.put("cache", cache);
                 return keys.mayRead(cache);
             }
-            keys.write(json, cache, key);
-            return keys.mayRead(cache, key);
+            return keys.write(json, cache, key).has("key");
         }
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.model.Consistency;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -59,9 +62,13 @@ class SlowRequestsQueryTest {
         log.add(request, new RequestTimes(10_000, 1000, 2000, 3000, 1500, () -> trace));
     }
 
-    private JsonNode responseFor(String readableCache) {
+    private static KeyNames namesFor(String readableCache) {
         User user = new User("viewer", SecretHash.OfToken.of("token"), Map.of(readableCache, Set.of(Permission.READ)));
-        return query.merge(Map.of("a", query.answerLocally().join()), KeyNames.visibleTo(user));
+        return KeyNames.visibleTo(user);
+    }
+
+    private JsonNode responseFor(String readableCache) {
+        return query.merge(Map.of("a", query.answerLocally().join()), namesFor(readableCache));
     }
 
     @Test
@@ -77,6 +84,17 @@ class SlowRequestsQueryTest {
         assertThat(hidden.at("/hidden").asBoolean()).isTrue();
         assertThat(hidden.at("/client/user").asText()).isEqualTo("alice");
         assertThat(hidden.at("/otherMicros").asLong()).isEqualTo(3);
+    }
+
+    @Test
+    void traceOfRequestInFlightHidesTheSameMessages() {
+        add(1);
+        Trace trace = Objects.requireNonNull(log.latest(1).getFirst().times().trace());
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+
+        TraceJson.write(json, trace, null, namesFor("open"));
+
+        assertThat(json.toString()).contains("refused").doesNotContain("private-key");
     }
 
     @Test
