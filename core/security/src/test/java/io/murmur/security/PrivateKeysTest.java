@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.interfaces.ECPrivateKey;
 import java.util.Base64;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,11 +42,30 @@ class PrivateKeysTest {
         assertThat(PrivateKeys.read(file).getEncoded()).isEqualTo(key.getEncoded());
     }
 
+    @Test
+    void readsPkcs1AndSec1Keys(@TempDir Path folder) throws GeneralSecurityException, IOException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
+        generator.initialize(1024);
+        PrivateKey rsa = generator.generateKeyPair().getPrivate();
+        byte[] pkcs1 =
+                PrivateKeyInfo.getInstance(rsa.getEncoded()).getPrivateKey().getOctets();
+        byte[] sec1 = new org.bouncycastle.asn1.sec.ECPrivateKey(256, BigInteger.TEN, X9ObjectIdentifiers.prime256v1)
+                .getEncoded();
+        Path file = folder.resolve("a.key");
+
+        Files.writeString(file, block("RSA PRIVATE KEY", Base64.getMimeEncoder().encodeToString(pkcs1)));
+        assertThat(PrivateKeys.read(file).getEncoded()).isEqualTo(rsa.getEncoded());
+        Files.writeString(file, block("EC PRIVATE KEY", Base64.getMimeEncoder().encodeToString(sec1)));
+        assertThat(((ECPrivateKey) PrivateKeys.read(file)).getS()).isEqualTo(BigInteger.TEN);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "ENCRYPTED PRIVATE KEY, AAAA, openssl pkcs8 -topk8 -nocrypt",
-        "RSA PRIVATE KEY, AAAA, openssl pkcs8 -topk8 -nocrypt",
-        "CERTIFICATE, AAAA, holds no unencrypted PKCS#8 key",
+        "RSA PRIVATE KEY, 'Proc-Type: 4,ENCRYPTED\n\nAAAA', openssl pkcs8 -topk8 -nocrypt",
+        "RSA PRIVATE KEY, AAAA, contains an unsupported key",
+        "EC PRIVATE KEY, AAAA, is not valid PEM",
+        "CERTIFICATE, AAAA, holds no unencrypted private key",
         "PRIVATE KEY, A?!A, is not valid PEM",
         "PRIVATE KEY, AAAA, contains an unsupported key; use one of"
     })

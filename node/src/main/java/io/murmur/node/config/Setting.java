@@ -139,7 +139,7 @@ public enum Setting {
                     + " optional also accepts plaintext and anonymous clients, to switch without downtime; see the"
                     + " tls settings and 'users'"),
     TLS_CERTIFICATE("tls.certificate", "", "PEM file with this node's certificate and any intermediate certificates"),
-    TLS_KEY("tls.key", "", "PEM file with the certificate's private key, in unencrypted PKCS#8 format"),
+    TLS_KEY("tls.key", "", "PEM file with the certificate's unencrypted private key"),
     TLS_TRUST("tls.trust", "", "PEM file with the trusted CA certificates"),
     TLS_PEER_TRUST(
             "tls.peer-trust",
