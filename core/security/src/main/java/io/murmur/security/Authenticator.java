@@ -50,7 +50,6 @@ public final class Authenticator implements AutoCloseable {
 
     static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
     static final long FAILURE_TTL_NANOS = TimeUnit.SECONDS.toNanos(10);
-    static final long SUCCESS_TTL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /** The result of an authentication attempt. */
     public sealed interface Verdict {
@@ -66,11 +65,11 @@ public final class Authenticator implements AutoCloseable {
         record Refused(String reason, boolean isPermanent) implements Verdict {}
     }
 
-    /** A cached check, which is valid until it expires or the user's password hash changes. */
-    private record CachedCheck(SecretHash secret, long atNanos) {
+    /** A failed check, which is valid until it expires or the user's password hash changes. */
+    private record CachedFailure(SecretHash secret, long atNanos) {
 
-        boolean isValid(SecretHash currentSecret, long nanos, long ttlNanos) {
-            return secret.equals(currentSecret) && nanos - atNanos < ttlNanos;
+        boolean isValid(SecretHash currentSecret, long nanos) {
+            return secret.equals(currentSecret) && nanos - atNanos < FAILURE_TTL_NANOS;
         }
     }
 
@@ -90,11 +89,14 @@ public final class Authenticator implements AutoCloseable {
     private final ThreadPoolExecutor executor;
     private final SecretKeySpec fingerprintKey;
 
-    /** Successful checks by fingerprint. All maps are guarded by {@code this}. */
-    private final Map<String, CachedCheck> successes = bounded(MAX_CACHED_CHECKS);
+    /**
+     * The matching hash by fingerprint. Entries do not expire, because another check would delay a new connection for
+     * longer than many clients wait. All maps are guarded by {@code this}.
+     */
+    private final Map<String, SecretHash> successes = bounded(MAX_CACHED_CHECKS);
 
     /** Failed checks, cached separately so that an attacker cannot evict the successful ones. */
-    private final Map<String, CachedCheck> failures = bounded(MAX_CACHED_CHECKS);
+    private final Map<String, CachedFailure> failures = bounded(MAX_CACHED_CHECKS);
 
     private final Map<String, List<Consumer<Verdict>>> pendingChecks = new HashMap<>();
     private final Map<String, Attempts> addresses = bounded(MAX_ADDRESSES);
@@ -126,6 +128,17 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /**
+     * Hashes one password if any user has one, so that the JIT compiler optimizes that code before clients wait for it.
+     * Blocks for as long as a check takes.
+     */
+    void warmUp() {
+        Users current = users.get();
+        if (current.all().stream().anyMatch(user -> user.secret() instanceof SecretHash.OfPassword)) {
+            boolean unused = current.dummyHash().matches("warm-up");
+        }
+    }
+
+    /**
      * Authenticates a client.
      *
      * @param address the client's address, for rate limiting
@@ -139,7 +152,11 @@ public final class Authenticator implements AutoCloseable {
                         user == null ? new Verdict.Refused("unknown token", true) : new Verdict.Authenticated(user));
             }
             case WireCredentials.Password password -> {
-                Verdict verdict = resolveOrEnqueue(password, address, callback);
+                // Browsers and many Redis clients can send a token only as the password of a named user.
+                User user = users.get().ofToken(password.password());
+                Verdict verdict = user != null && user.name().equals(password.user())
+                        ? new Verdict.Authenticated(user)
+                        : resolveOrEnqueue(password, address, callback);
                 if (verdict != null) {
                     callback.accept(verdict);
                 }
@@ -155,12 +172,11 @@ public final class Authenticator implements AutoCloseable {
         SecretHash.OfPassword secret = secretOf(user);
         long now = nanoClock.getAsLong();
         synchronized (this) {
-            CachedCheck cachedSuccess = successes.get(fingerprint);
-            if (user != null && cachedSuccess != null && cachedSuccess.isValid(secret, now, SUCCESS_TTL_NANOS)) {
+            if (user != null && secret.equals(successes.get(fingerprint))) {
                 return new Verdict.Authenticated(user);
             }
-            CachedCheck cachedFailure = failures.get(fingerprint);
-            if (cachedFailure != null && cachedFailure.isValid(secret, now, FAILURE_TTL_NANOS)) {
+            CachedFailure cachedFailure = failures.get(fingerprint);
+            if (cachedFailure != null && cachedFailure.isValid(secret, now)) {
                 return WRONG;
             }
             List<Consumer<Verdict>> waiters = pendingChecks.get(fingerprint);
@@ -218,9 +234,9 @@ public final class Authenticator implements AutoCloseable {
                 attempts.windowStartNanos = now;
             }
             if (isAuthenticated) {
-                successes.put(fingerprint, new CachedCheck(secret, now));
+                successes.put(fingerprint, secret);
             } else if (!matches) {
-                failures.put(fingerprint, new CachedCheck(secret, now));
+                failures.put(fingerprint, new CachedFailure(secret, now));
             }
         }
         Verdict verdict = isAuthenticated && user != null ? new Verdict.Authenticated(user) : WRONG;

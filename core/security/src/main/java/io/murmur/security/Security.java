@@ -81,6 +81,7 @@ public final class Security implements AutoCloseable {
                 security.users().count(),
                 security.certificates.current().certificate().getNotAfter().toInstant());
         security.warnOfExpiry();
+        security.authenticator.warmUp();
         return security;
     }
 

@@ -72,7 +72,10 @@ class AuthenticatorTest {
         assertThat(verdict(alice("other"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
         assertThat(verdict(new WireCredentials.Token("other"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
         assertThat(verdict(new WireCredentials.Password("robot", "token"), "10.0.0.1"))
+                .isEqualTo(new Verdict.Authenticated(ROBOT));
+        assertThat(verdict(new WireCredentials.Password("robot", "other"), "10.0.0.1"))
                 .isInstanceOf(Verdict.Refused.class);
+        assertThat(verdict(alice("token"), "10.0.0.1")).isInstanceOf(Verdict.Refused.class);
         assertThat(verdict(new WireCredentials.Password("nobody", ""), "10.0.0.1"))
                 .isInstanceOf(Verdict.Refused.class);
     }
@@ -87,17 +90,16 @@ class AuthenticatorTest {
     }
 
     @Test
-    void cachesSuccessfulCheckUntilExpiry() throws Exception {
+    void neverHashesACorrectPasswordAgain() throws Exception {
         verdict(alice("secret"), "10.0.0.1");
         CountDownLatch occupied = blockHashingThread();
 
         assertThat(verdict(alice("secret"), "10.0.0.2")).isEqualTo(new Verdict.Authenticated(ALICE));
 
-        nanos.addAndGet(Authenticator.SUCCESS_TTL_NANOS);
+        nanos.addAndGet(TimeUnit.DAYS.toNanos(1));
         authenticator.check(alice("secret"), "10.0.0.1", verdicts::add);
-        assertThat(verdicts).as("an expired result is checked again").isEmpty();
+        assertThat(verdicts).containsExactly(new Verdict.Authenticated(ALICE));
         occupied.countDown();
-        assertThat(verdicts.poll(20, TimeUnit.SECONDS)).isEqualTo(new Verdict.Authenticated(ALICE));
     }
 
     @Test

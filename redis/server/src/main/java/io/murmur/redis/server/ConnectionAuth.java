@@ -25,6 +25,9 @@ final class ConnectionAuth {
     /** Slightly longer than the connect timeout of clients (10 s in Lettuce). */
     private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
 
+    /** How long the timeout is extended while the client's password is queued for a check, as after a restart. */
+    private static final int MAX_LOGIN_SECONDS = 60;
+
     private final RespServer server;
     private final ClientSession session;
     private final Channel channel;
@@ -52,19 +55,24 @@ final class ConnectionAuth {
             return;
         }
         cancel();
+        scheduleTimeout(RespServer.AUTH_TIMEOUT_SECONDS);
+    }
+
+    private void scheduleTimeout(int totalSeconds) {
         deadline = channel.eventLoop()
-                .schedule(
-                        () -> {
-                            if (session.user() == null) {
-                                server.logRejection(
-                                        session,
-                                        "disconnected: not authenticated within " + RespServer.AUTH_TIMEOUT_SECONDS
-                                                + " s");
-                                channel.close();
-                            }
-                        },
-                        RespServer.AUTH_TIMEOUT_SECONDS,
-                        TimeUnit.SECONDS);
+                .schedule(() -> onTimeout(totalSeconds), RespServer.AUTH_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void onTimeout(int totalSeconds) {
+        if (session.user() != null) {
+            return;
+        }
+        if (session.isLoggingIn() && totalSeconds < MAX_LOGIN_SECONDS) {
+            scheduleTimeout(totalSeconds + RespServer.AUTH_TIMEOUT_SECONDS);
+        } else {
+            server.logRejection(session, "disconnected: not authenticated within " + totalSeconds + " s");
+            channel.close();
+        }
     }
 
     private void cancel() {

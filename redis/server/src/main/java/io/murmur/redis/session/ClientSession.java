@@ -164,6 +164,7 @@ public final class ClientSession {
     /** Volatile, because scripts check it on other threads. */
     private volatile @Nullable User user;
 
+    private boolean isLoggingIn;
     private String name = "";
     private String clientLibrary = "";
     private String clientLibraryVersion = "";
@@ -292,6 +293,15 @@ public final class ClientSession {
 
     public void setUser(@Nullable User newUser) {
         user = newUser;
+    }
+
+    /** Returns whether the client is waiting for this node to check its credentials. */
+    public boolean isLoggingIn() {
+        return isLoggingIn;
+    }
+
+    public void setLoggingIn(boolean isWaiting) {
+        isLoggingIn = isWaiting;
     }
 
     /** Returns the name set with {@code CLIENT SETNAME}, or an empty string. */

@@ -233,12 +233,14 @@ public final class ConnectionCommands implements CommandGroup {
         if (security == null) {
             throw new IllegalStateException("cannot authenticate while security is off");
         }
+        session.setLoggingIn(true);
         // The result arrives either synchronously or on a password-checking thread.
         security.authenticator()
                 .check(
                         credentials,
                         host,
                         verdict -> session.loop().execute(() -> {
+                            session.setLoggingIn(false);
                             switch (verdict) {
                                 case Authenticator.Verdict.Authenticated known -> {
                                     audit.recordLogin(session, known.user());
