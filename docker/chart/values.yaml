@@ -4,6 +4,8 @@ image:
   repository: murmur
   # Defaults to the chart's appVersion.
   tag: ""
+  # Such as "sha256:...". Takes precedence over the tag.
+  digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
@@ -35,15 +37,75 @@ persistence:
   # Defaults to the default storage class.
   storageClass: ""
 
-# Set both to enable TLS and authentication.
 security:
-  # A Secret with tls.crt, tls.key (PKCS#8) and ca.crt, as cert-manager writes it.
+  # "on" requires TLS and a login, and "off" has neither. "optional" accepts both kinds of clients, and is the step
+  # between the other two for a running cluster.
+  mode: "on"
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. By default, the chart generates a CA and a
+  # certificate.
   tlsSecret: ""
-  # A Secret with users.yaml.
+  # More DNS names for the generated certificate, such as "*.cache.example.com".
+  extraDnsNames: []
+  # A Secret whose ca.crt issues the nodes' certificate and no others (tls.peer-trust). Defaults to tlsSecret.
+  nodeCaSecret: ""
+  # Entries of the users file (docs/guides/security.md). The chart generates a Secret RELEASE-user-NAME for each, with
+  # the keys username, password and ca.crt. Helm merges your entries with these. To omit a key, set it to null.
+  users:
+    admin: {rights: {"*": [admin]}}
+    app: {rights: {"*": [read, write]}}
+    monitor: {rights: {"*": [monitor]}}
+  # A Secret with your own users.yaml, which replaces "users".
   usersSecret: ""
 
 # A Secret with the HTTP token under the key "token". By default, the chart generates one.
 httpTokenSecret: ""
+
+# "helm template" cannot read the cluster, so it generates different credentials each time, and cannot check that an
+# upgrade keeps clients connected. Set this only if you inspect its output, or apply it once as a new installation.
+allowOfflineRendering: false
+
+# Restricts incoming connections. The pods of this release can always reach the nodes. Both lists contain peers of a
+# NetworkPolicy: podSelector, namespaceSelector or ipBlock.
+networkPolicy:
+  enabled: true
+  # The pods that may use the Java and Redis ports. Defaults to all pods of the release's namespace.
+  clients: []
+  # The pods that may use the HTTP port.
+  httpClients:
+    - namespaceSelector: {}
+      podSelector: {matchLabels: {app.kubernetes.io/name: prometheus}}
+
+# The nodes' service account. They need no permissions, and its token is not mounted.
+serviceAccount:
+  # An existing account. By default, the chart creates one with these annotations.
+  name: ""
+  annotations: {}
+
+# Added to the nodes' pods and containers.
+extraVolumes: []
+extraVolumeMounts: []
+
+# A CronJob that runs "murmur backup create" (docs/guides/backups.md).
+backup:
+  # Such as "0 3 * * *", in UTC. If empty, no backups are made.
+  schedule: ""
+  # Set one destination: s3://BUCKET/PREFIX, or the name of an existing PersistentVolumeClaim.
+  s3: ""
+  volumeClaim: ""
+  # The number of backups to keep. With 0, none is removed.
+  keep: 7
+  # A Secret with the encryption key as the file backup.key. If empty, backups are not encrypted.
+  keySecret: ""
+  # Environment variables, such as AWS_REGION, and a Secret with more of them, such as AWS_SECRET_ACCESS_KEY.
+  env: {}
+  envSecret: ""
+  # As for the nodes. Annotate this account to use a cloud role instead of an access key.
+  serviceAccount:
+    name: ""
+    annotations: {}
+  resources:
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 512Mi}
 
 # The minimum time from the start of a pod until it is ready, and so until the next pod may be stopped. A new pod has a
 # new IP address, so this must cover the time for which the cluster's DNS caches the old one.
@@ -63,6 +125,9 @@ rollout:
 serviceMonitor:
   enabled: false
   interval: 30s
+  # A Secret with the token of a user who has the permission "monitor", under the key "token". Defaults to the
+  # generated user "monitor".
+  tokenSecret: ""
   labels: {}
 
 clusterDomain: cluster.local

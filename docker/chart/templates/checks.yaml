@@ -14,19 +14,29 @@
   {{- fail (printf "%d nodes cannot hold %d replicas; add nodes, or lower the replication factor and set config.replicas to it" $nodes $replicas) }}
 {{- end }}
 
-{{- if ne (empty .Values.security.tlsSecret) (empty .Values.security.usersSecret) }}
-  {{- fail "set both security.tlsSecret and security.usersSecret, or neither" }}
+{{- $security := .Values.security }}
+{{- if include "murmur.hasTls" . }}
+  {{- if and $security.nodeCaSecret (not $security.tlsSecret) }}
+    {{- fail "security.nodeCaSecret needs security.tlsSecret, with a certificate from that CA" }}
+  {{- end }}
+  {{- if and $security.nodeCaSecret (hasKey .Values.config "tls.peer-trust") }}
+    {{- fail "set only one of security.nodeCaSecret and the setting tls.peer-trust" }}
+  {{- end }}
+  {{- if not (or $security.usersSecret $security.users) }}
+    {{- fail "set security.users or security.usersSecret" }}
+  {{- end }}
+  {{- $hasMonitor := and (not $security.usersSecret) (hasKey $security.users "monitor") }}
+  {{- if and .Values.serviceMonitor.enabled (not $hasMonitor) (not .Values.serviceMonitor.tokenSecret) }}
+    {{- fail "set serviceMonitor.tokenSecret to a Secret with the token of a user who has the permission monitor" }}
+  {{- end }}
+{{- end }}
+
+{{- if and .Values.backup.schedule (eq (empty .Values.backup.s3) (empty .Values.backup.volumeClaim)) }}
+  {{- fail "backup.schedule needs exactly one of backup.s3 and backup.volumeClaim" }}
 {{- end }}
 
 {{- range list "name" "data" "zone" "seeds" "host" "advertised-host" "port" "http.host" "http.port" "resp.port" "join" "instance-id" "replace" "http.token" "http.token-file" "security" "users" "tls.certificate" "tls.key" "tls.trust" }}
   {{- if hasKey $.Values.config . }}
     {{- fail (printf "the chart manages the setting '%s'; remove it from config" .) }}
-  {{- end }}
-{{- end }}
-
-{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
-  {{- $zone := dig "metadata" "labels" "murmur.io/zone" "" . }}
-  {{- if and (eq .metadata.name (printf "%s-%s" $name $zone)) (not (hasKey $.Values.zones $zone)) }}
-    {{- fail (printf "zone %s still has nodes; decommission them with 'murmur leave' and delete the StatefulSet %s first" $zone .metadata.name) }}
   {{- end }}
 {{- end }}

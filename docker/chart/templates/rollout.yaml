@@ -77,15 +77,6 @@ spec:
             - {name: MURMUR_JAVA_OPTIONS, value: "-Xmx96m -XX:TieredStopAtLevel=1"}
             {{- include "murmur.credentials" . | nindent 12 }}
           volumeMounts:
-            - {name: tmp, mountPath: /tmp}
-            {{- if .Values.security.tlsSecret }}
-            - {name: tls, mountPath: /etc/murmur/tls, readOnly: true}
-            {{- end }}
+            {{- include "murmur.volumeMounts" . | nindent 12 }}
       volumes:
-        - {name: tmp, emptyDir: {}}
-        {{- with .Values.security.tlsSecret }}
-        - name: tls
-          secret:
-            secretName: {{ quote . }}
-            items: [{key: ca.crt, path: ca.crt}]
-        {{- end }}
+        {{- include "murmur.jobVolumes" . | nindent 8 }}

@@ -22,14 +22,18 @@ spec:
       # Names a node after its pod, because its IP address changes.
       relabelings:
         - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
-      {{- if .Values.security.tlsSecret }}
+      {{- if include "murmur.hasTls" . }}
       scheme: https
       authorization:
-        credentials: {name: {{ include "murmur.tokenSecret" . | quote }}, key: token}
+        {{- with .Values.serviceMonitor.tokenSecret }}
+        credentials: {name: {{ quote . }}, key: token}
+        {{- else }}
+        credentials: {name: {{ include "murmur.name" . }}-user-monitor, key: password}
+        {{- end }}
       tlsConfig:
         # Any name that the certificate's wildcard matches.
         serverName: metrics.{{ include "murmur.domain" . }}
         ca:
-          secret: {name: {{ quote .Values.security.tlsSecret }}, key: ca.crt}
+          secret: {name: {{ include "murmur.nodeCaSecret" . | quote }}, key: ca.crt}
       {{- end }}
 {{- end }}

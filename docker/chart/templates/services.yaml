@@ -12,7 +12,6 @@ spec:
   ports:
     - {name: cluster, port: 7101}
     - {name: redis, port: 6379}
-    - {name: http, port: 8101}
 ---
 # Gives each pod a DNS name, even before it is ready: nodes must reach each other to become ready.
 apiVersion: v1

@@ -1,6 +1,7 @@
 {{- $name := include "murmur.name" . }}
 {{- $security := .Values.security }}
-{{- $scheme := empty $security.tlsSecret | ternary "HTTP" "HTTPS" }}
+{{- $hasTls := include "murmur.hasTls" . }}
+{{- $scheme := empty $hasTls | ternary "HTTP" "HTTPS" }}
 {{- range $zone, $values := .Values.zones }}
 ---
 apiVersion: apps/v1
@@ -35,6 +36,7 @@ spec:
       {{- end }}
     spec:
       {{- include "murmur.pod" $ | nindent 6 }}
+      serviceAccountName: {{ $.Values.serviceAccount.name | default $name | quote }}
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: {{ $.Values.terminationGracePeriodSeconds }}
       affinity:
@@ -79,11 +81,14 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: metadata.uid}
             {{- include "murmur.credentials" $ | nindent 12 }}
-            {{- if $security.tlsSecret }}
-            - {name: MURMUR_SECURITY, value: "on"}
+            {{- if $hasTls }}
+            - {name: MURMUR_SECURITY, value: {{ include "murmur.securityMode" $ | quote }}}
             - {name: MURMUR_TLS_CERTIFICATE, value: /etc/murmur/tls/tls.crt}
             - {name: MURMUR_TLS_KEY, value: /etc/murmur/tls/tls.key}
             - {name: MURMUR_USERS, value: /etc/murmur/users/users.yaml}
+            {{- if $security.nodeCaSecret }}
+            - {name: MURMUR_TLS_PEER_TRUST, value: /etc/murmur/node-ca/ca.crt}
+            {{- end }}
             {{- end }}
             {{- with $.Values.javaOptions }}
             - {name: MURMUR_JAVA_OPTIONS, value: {{ quote . }}}
@@ -114,18 +119,32 @@ spec:
               exec: {command: [sleep, "5"]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/murmur}
-            - {name: tmp, mountPath: /tmp}
-            {{- if $security.tlsSecret }}
-            - {name: tls, mountPath: /etc/murmur/tls, readOnly: true}
+            {{- include "murmur.volumeMounts" $ | nindent 12 }}
+            {{- if $hasTls }}
             - {name: users, mountPath: /etc/murmur/users, readOnly: true}
+            {{- if $security.nodeCaSecret }}
+            - {name: node-ca, mountPath: /etc/murmur/node-ca, readOnly: true}
+            {{- end }}
+            {{- end }}
+            {{- range $.Values.extraVolumeMounts }}
+            - {{ toJson . }}
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
-        {{- if $security.tlsSecret }}
+        {{- if $hasTls }}
         - name: tls
-          secret: {secretName: {{ quote $security.tlsSecret }}, defaultMode: 0440}
+          secret: {secretName: {{ include "murmur.tlsSecret" $ | quote }}, defaultMode: 0440}
         - name: users
-          secret: {secretName: {{ quote $security.usersSecret }}, defaultMode: 0440}
+          secret: {secretName: {{ include "murmur.usersSecret" $ | quote }}, defaultMode: 0440}
+        {{- with $security.nodeCaSecret }}
+        - name: node-ca
+          secret:
+            secretName: {{ quote . }}
+            items: [{key: ca.crt, path: ca.crt}]
+        {{- end }}
+        {{- end }}
+        {{- range $.Values.extraVolumes }}
+        - {{ toJson . }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

@@ -1,20 +1,22 @@
 package io.murmur.docker;
 
+import static io.murmur.docker.Kubernetes.IMAGE;
+import static io.murmur.docker.Kubernetes.IMAGE_TAG;
+import static io.murmur.docker.Kubernetes.MURMUR;
+import static io.murmur.docker.Kubernetes.TIMEOUT;
+import static io.murmur.docker.Kubernetes.attempt;
+import static io.murmur.docker.Kubernetes.helm;
+import static io.murmur.docker.Kubernetes.members;
+import static io.murmur.docker.Kubernetes.pods;
+import static io.murmur.docker.Kubernetes.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.fixtures.Await;
-import io.murmur.security.SecretHash;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,10 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("kubernetes")
 class KubernetesTest {
 
-    private static final String IMAGE_TAG = System.getProperty("image.tag", "local");
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
-    private static final String NODES = "--selector app.kubernetes.io/component=node";
-    private static final String MURMUR = "kubectl exec murmur-b-0 -- murmur ";
     private static final String INSTALL = "install murmur chart --wait --set image.tag=" + IMAGE_TAG
             + ",resources.requests.cpu=50m,javaOptions=-XX:TieredStopAtLevel=1,config.partitions=64";
     private static final String UPGRADE = "upgrade murmur chart --reuse-values --set ";
@@ -37,62 +35,55 @@ class KubernetesTest {
     @Test
     @Timeout(value = 45, unit = TimeUnit.MINUTES)
     void installsUpgradesAndScalesWithoutAFailedRequest(@TempDir Path folder) throws IOException {
-        install();
+        installWithoutSecurity();
 
-        CompletableFuture<Shell.Outcome> load = startLoad();
+        LoadPod anonymous = new LoadPod("anonymous", IMAGE, null, "java", "jedis");
+        enablesSecurityOnlyThroughOptional();
+        int credentials = credentialsHash();
+        LoadPod load = new LoadPod("load", IMAGE, "murmur-user-app", "java", "jedis", "lettuce");
+        anonymous.stopAndVerify();
+
         upgradeReplacesEveryPodButNoMember();
         faultyUpgradeStopsAtOnePodAndRollsBack();
         replacesASeedThatLostItsVolume();
         scalesDownAndUpOnTheSameVolume();
-        run("kubectl exec load -- touch /tmp/stop");
-        System.out.println(load.join().orFail());
+        cronJobKeepsTheLatestEncryptedBackup(folder);
+        load.stopAndVerify();
 
         refusesToDropAZoneThatHasNodes();
-        reinstallsOnTheSameVolumesWithTls(folder);
+        reinstallsOnTheSameVolumesWithTheDefaults();
+        assertThat(credentialsHash()).isEqualTo(credentials);
     }
 
     @AfterEach
     void printLogsAndStop() {
-        System.out.println(attempt("kubectl get pods --output wide").output());
-        System.out.println(attempt("kubectl logs --prefix --tail 100 --selector app.kubernetes.io/name=murmur")
-                .output());
-        script("down").orFail();
+        Kubernetes.printLogsAndStop();
     }
 
-    private static void install() throws IOException {
-        script("down").orFail();
-        script("up").orFail();
-        script("load murmur:" + IMAGE_TAG).orFail();
-        run("kubectl run load --image murmur:" + IMAGE_TAG + " --command -- sleep infinity");
-        run("kubectl label namespace default pod-security.kubernetes.io/enforce=restricted");
+    private static void installWithoutSecurity() throws IOException {
+        Kubernetes.start(IMAGE);
         run("kubectl label nodes --all --overwrite topology.kubernetes.io/zone=east");
 
-        helm(INSTALL + ",zones.a.topologyZone=east");
+        helm(INSTALL + ",zones.a.topologyZone=east,security.mode=off");
 
         assertThat(members()).containsOnlyKeys("murmur-a-0", "murmur-b-0", "murmur-c-0");
         run(MURMUR + "put greeting hello");
         assertThat(run("kubectl exec murmur-a-0 -- env")).contains("MURMUR_PORT_6379_TCP_ADDR=");
     }
 
-    private static CompletableFuture<Shell.Outcome> startLoad() {
-        run("kubectl wait --for condition=Ready pod/load --timeout 5m");
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            if (new File(entry)
-                    .getName()
-                    .matches("(murmur-fixtures|assertj|jedis|redis-authx|commons-pool2|gson|json)-.*")) {
-                run("kubectl cp " + entry + " load:/tmp/");
-            }
-        }
-        run("kubectl cp target/test-classes load:/tmp/");
-        CompletableFuture<Shell.Outcome> load = CompletableFuture.supplyAsync(
-                () -> attempt("kubectl exec load -- java -XX:TieredStopAtLevel=1"
-                        + " -cp /tmp/test-classes:/tmp/*:/opt/murmur/cli/target/lib/* " + PodLoad.class.getName()),
-                Thread.ofPlatform().daemon()::start);
-        Await.until("the load runs", TIMEOUT, () -> {
-            assertThat(load).as(() -> load.join().output()).isNotDone();
-            return attempt("kubectl exec load -- test -e /tmp/started").exitCode() == 0;
-        });
-        return load;
+    private static void enablesSecurityOnlyThroughOptional() {
+        assertThat(attempt("helm upgrade murmur chart --set image.tag=" + IMAGE_TAG)
+                        .output())
+                .contains("runs with security off", "security.mode=optional");
+
+        helm(UPGRADE + "security.mode=optional");
+    }
+
+    /** Returns a hash of the contents of all generated certificates, keys and users. */
+    private static int credentialsHash() {
+        return run("kubectl get secrets murmur-generated-{ca,tls,users} murmur-user-{admin,app,monitor}"
+                        + " --output jsonpath={.items[*].data}")
+                .hashCode();
     }
 
     private static void upgradeReplacesEveryPodButNoMember() throws IOException {
@@ -100,13 +91,11 @@ class KubernetesTest {
         List<String> addresses = pods("status.podIP");
 
         // The load is in the pod network, and only a connection through 127.0.0.1 counts as external.
-        helm(UPGRADE
-                + "'config.external\\.host=$(POD_NAME).example,config.internal-networks=198.18.0.0/15\\,10.0.0.0/8'");
+        helm(UPGRADE + "security.mode=on,'config.external\\.host=$(POD_NAME).example"
+                + ",config.internal-networks=198.18.0.0/15\\,10.0.0.0/8'");
 
         assertThat(pods("status.podIP")).hasSize(3).doesNotContainAnyElementsOf(addresses);
-        assertThat(run("kubectl exec murmur-b-0 -- bash -c 'exec 3<>/dev/tcp/127.0.0.1/6379;"
-                        + " printf \"CLUSTER NODES\\r\\nQUIT\\r\\n\" >&3; cat <&3'"))
-                .contains("murmur-a-0.example");
+        assertThat(runAs("app", "shell -c \"CLUSTER NODES\"").orFail()).contains("murmur-a-0.example");
         assertThat(members()).isEqualTo(members);
     }
 
@@ -162,65 +151,49 @@ class KubernetesTest {
                 .contains("zone c still has nodes");
     }
 
-    /** The new release has one node fewer, so its Job must start and decommission that node over TLS. */
-    private static void reinstallsOnTheSameVolumesWithTls(Path folder) throws IOException {
+    private static void cronJobKeepsTheLatestEncryptedBackup(Path folder) throws IOException {
+        Path claim = Files.writeString(folder.resolve("claim.yaml"), """
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: backups}
+                spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                """);
+        run("kubectl create --filename " + claim);
+        run("kubectl create secret generic key --from-literal backup.key=$(openssl rand -base64 32)");
+        helm(UPGRADE + "backup.schedule=@yearly,backup.volumeClaim=backups,backup.keySecret=key,backup.keep=1");
+
+        assertThat(runBackupJob("first")).contains("4 nodes", "0 older backups removed");
+        assertThat(runBackupJob("second")).contains("4 nodes", "1 older backups removed");
+    }
+
+    private static String runBackupJob(String name) {
+        run("kubectl create job " + name + " --from cronjob/murmur-backup");
+        run("kubectl wait --for condition=Complete job/" + name + " --timeout 5m");
+        return run("kubectl logs job/" + name);
+    }
+
+    /** The new release has one node fewer, so its Job must start and decommission that node. */
+    private static void reinstallsOnTheSameVolumesWithTheDefaults() throws IOException {
         Map<String, String> members = members();
         members.remove("murmur-a-1");
-        String token = SecretHash.OfToken.newToken();
-        Files.writeString(
-                folder.resolve("users.yaml"),
-                "- {name: alice, token: '%s', rights: {default: [read]}}"
-                        .formatted(SecretHash.OfToken.of(token).text()));
-        Shell.run(List.of("./certificates", folder.toString(), "murmur,*.murmur-nodes.default.svc.cluster.local"));
-        run("kubectl create secret generic users --from-file " + folder + "/users.yaml");
-        run("kubectl create secret generic tls --type kubernetes.io/tls --from-file "
-                + "tls.crt=%1$s/murmur.pem,tls.key=%1$s/murmur.key,ca.crt=%1$s/ca.pem".formatted(folder));
         run("helm uninstall murmur --cascade foreground");
         // A new release would adopt StatefulSets that are still terminating, and then lose them.
         run("kubectl delete statefulsets --all --cascade=foreground --timeout " + TIMEOUT.toSeconds() + "s");
 
-        helm(INSTALL + ",security.tlsSecret=tls,security.usersSecret=users");
+        helm(INSTALL);
 
         assertThat(members()).isEqualTo(members);
-        String get = " murmur get greeting --node murmur:7101";
-        assertThat(run("kubectl exec murmur-b-0 -- env MURMUR_TOKEN=" + token + get))
-                .contains("hello");
-        assertThat(attempt("kubectl exec load --" + get).output()).contains("requires TLS");
+        assertThat(runAs("app", "get greeting --node murmur:7101").orFail()).contains("hello");
+        assertThat(runAs("monitor", "get greeting").output()).contains("may not read");
+        assertThat(attempt("kubectl exec load -- murmur get greeting --node murmur:7101")
+                        .output())
+                .contains("requires TLS");
     }
 
-    /** Maps the name of each node in the ring to its id. */
-    private static Map<String, String> members() throws IOException {
-        Map<String, String> members = new TreeMap<>();
-        for (JsonNode node :
-                new ObjectMapper().readTree(run(MURMUR + "status --json")).path("nodes")) {
-            if (!node.path("role").asText().equals("none")) {
-                members.put(node.path("name").asText(), node.path("id").asText());
-            }
-        }
-        return members;
-    }
-
-    /** Returns a field of each node's pod, in the order of their names. */
-    private static List<String> pods(String field) {
-        return List.of(run("kubectl get pods " + NODES + " --output jsonpath={.items[*]." + field + "}")
-                .split(" "));
-    }
-
-    private static void helm(String arguments) {
-        System.out.println("helm " + arguments);
-        run("helm " + arguments + " --timeout " + TIMEOUT.toSeconds() + "s");
-        System.out.println(run("kubectl logs --timestamps job/murmur-rollout"));
-    }
-
-    private static String run(String command) {
-        return attempt(command).orFail();
-    }
-
-    private static Shell.Outcome attempt(String command) {
-        return script("run " + command);
-    }
-
-    private static Shell.Outcome script(String arguments) {
-        return Shell.run(Path.of("."), Duration.ofMinutes(40), List.of("bash", "-fc", "./kubernetes " + arguments));
+    /** Runs a murmur command in a node's pod as a generated user, in the way that the chart's notes describe. */
+    private static Shell.Outcome runAs(String user, String command) {
+        return attempt("bash -c 'kubectl get secret murmur-user-" + user + " --output jsonpath={.data.password}"
+                + " | base64 -d | kubectl exec -i murmur-b-0 -- murmur "
+                + command.replaceFirst(" ", " --user " + user + " --password-file /dev/stdin ") + "'");
     }
 }

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * An open-loop load generator. At a fixed rate, it writes a new key and reads a previously acknowledged one, both at
  * QUORUM. {@link #assertNothingLost} verifies all acknowledged writes.
  */
-final class VerifyingLoad implements AutoCloseable {
+final class VerifyingLoad implements PodLoad.Load, AutoCloseable {
 
     private static final int PAIRS_PER_SECOND = 100;
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -107,7 +107,8 @@ final class VerifyingLoad implements AutoCloseable {
     }
 
     /** Returns the number of acknowledged writes so far. */
-    int acknowledged() {
+    @Override
+    public int acknowledged() {
         return acknowledged.size();
     }
 
@@ -128,7 +129,8 @@ final class VerifyingLoad implements AutoCloseable {
         return done.stream().filter(call -> call.startNanos() - nanos >= 0).toList();
     }
 
-    List<String> failures() {
+    @Override
+    public List<String> failures() {
         return failures(List.copyOf(done));
     }
 
@@ -150,7 +152,8 @@ final class VerifyingLoad implements AutoCloseable {
     }
 
     /** Stops the load, and waits for in-flight operations. */
-    void stop() {
+    @Override
+    public void stop() {
         ticks.shutdown();
         try {
             if (!ticks.awaitTermination(10, TimeUnit.SECONDS)) {
@@ -164,7 +167,8 @@ final class VerifyingLoad implements AutoCloseable {
     }
 
     /** Verifies at QUORUM that no acknowledged write was lost. Call {@link #stop} first. */
-    void assertNothingLost() {
+    @Override
+    public void assertNothingLost() {
         assertThat(wrongReads)
                 .as("QUORUM reads that missed an acknowledged write")
                 .isEmpty();

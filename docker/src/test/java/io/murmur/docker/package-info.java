@@ -5,6 +5,8 @@
  *   <li>{@link io.murmur.docker.ZonesTest}: the fault tests.
  *   <li>{@link io.murmur.docker.ComposeTest}: starts, scales and stops the cluster in {@code compose.yaml}.
  *   <li>{@link io.murmur.docker.MurmurContainerTest}: tests the Testcontainers module.
+ *   <li>{@link io.murmur.docker.ChartTest}, {@link io.murmur.docker.KubernetesTest} and
+ *       {@link io.murmur.docker.KubernetesUpgradeTest}: test the Helm chart.
  *   <li>{@link io.murmur.docker.ZoneCluster}: manages the networks and nodes, and checks their health.
  *   <li>{@link io.murmur.docker.NodeContainer}: controls one node's container.
  *   <li>{@link io.murmur.docker.LinkFaults}: injects packet loss and delay.

@@ -12,6 +12,7 @@ import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.internal.DefaultMurmurClient;
+import io.murmur.fixtures.PreviousRelease;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.testing.system.UpgradeWorker.Command;
 import java.io.File;

@@ -1,0 +1,103 @@
+package io.murmur.docker;
+
+import static io.murmur.docker.Kubernetes.IMAGE;
+import static io.murmur.docker.Kubernetes.IMAGE_TAG;
+import static io.murmur.docker.Kubernetes.MURMUR;
+import static io.murmur.docker.Kubernetes.attempt;
+import static io.murmur.docker.Kubernetes.helm;
+import static io.murmur.docker.Kubernetes.members;
+import static io.murmur.docker.Kubernetes.pods;
+import static io.murmur.docker.Kubernetes.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.fixtures.PreviousRelease;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.security.SecretHash;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrades the image and the chart of the {@link PreviousRelease} to this build, and finalizes the upgrade. Each node
+ * has half a core and its default JVM options. The Java clients of both releases, Jedis and Lettuce log in over TLS,
+ * each with another password, so that a restarted node has four slow checks to make.
+ */
+@Tag("kubernetes")
+class KubernetesUpgradeTest {
+
+    private static final String VALUES =
+            "resources.limits.cpu=500m,security.tlsSecret=tls,security.usersSecret=users,image.tag=";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void upgradesThePreviousReleaseWithoutAFailedRequest() throws IOException {
+        String commit = PreviousRelease.find().orElseThrow().commit();
+        String oldImage = Shell.run(Path.of("."), Kubernetes.TIMEOUT, List.of("./released-image", commit))
+                .orFail()
+                .lines()
+                .toList()
+                .getLast();
+        Shell.run(List.of("bash", "-c", "git -C .. archive " + commit + ":docker chart | tar -x -C " + folder));
+        Kubernetes.start(oldImage, IMAGE);
+        createSecrets("old-java", "new-java", "jedis", "lettuce");
+        helm("install murmur " + folder + "/chart --set " + VALUES + oldImage.split(":", -1)[1]);
+        List<LoadPod> loads = List.of(
+                new LoadPod("old-java", oldImage, "old-java", "java"),
+                new LoadPod("new-java", IMAGE, "new-java", "java"),
+                new LoadPod("jedis", IMAGE, "jedis", "jedis"),
+                new LoadPod("lettuce", IMAGE, "lettuce", "lettuce"));
+
+        refusesUpgradesThatCouldLockOutClients();
+        helm("upgrade murmur chart --set-json 'networkPolicy.clients=[{\"podSelector\": {}}]' --set " + VALUES
+                + IMAGE_TAG);
+        assertThat(run(MURMUR + "upgrade finalize"))
+                .contains("cluster version " + ClusterVersion.SUPPORTED.newest() + " is finalized");
+
+        loads.forEach(LoadPod::awaitProgress);
+        assertThat(loads).allSatisfy(LoadPod::stopAndVerify);
+        assertThat(members()).containsOnlyKeys("murmur-a-0", "murmur-b-0", "murmur-c-0");
+        assertThat(pods("spec.containers[0].image")).containsOnly(IMAGE);
+        assertThat(pods("status.containerStatuses[0].restartCount")).containsOnly("0");
+    }
+
+    @AfterEach
+    void printLogsAndStop() {
+        Kubernetes.printLogsAndStop();
+    }
+
+    private static void refusesUpgradesThatCouldLockOutClients() {
+        assertThat(attempt("helm upgrade murmur chart --set image.tag=" + IMAGE_TAG)
+                        .output())
+                .contains("set security.tlsSecret=tls");
+        assertThat(attempt("helm upgrade murmur chart --reuse-values").output()).contains("--reset-then-reuse-values");
+        assertThat(attempt("helm upgrade murmur chart --reset-then-reuse-values")
+                        .output())
+                .contains("this upgrade adds a NetworkPolicy");
+    }
+
+    /** Creates the Secrets of the nodes, and one for each user. */
+    private void createSecrets(String... users) throws IOException {
+        Shell.run(List.of("./certificates", folder.toString(), "murmur,*.murmur-nodes.default.svc.cluster.local"));
+        String create = "kubectl create secret generic ";
+        String ca = " --from-file ca.crt=" + folder + "/ca.pem";
+        run(create + "tls --from-file tls.crt=%1$s/murmur.pem,tls.key=%1$s/murmur.key".formatted(folder) + ca);
+        StringBuilder entries = new StringBuilder();
+        for (String user : users) {
+            String password = "password-of-" + user;
+            run(create + user + " --from-literal username=" + user + " --from-literal password=" + password + ca);
+            entries.append("- {name: %s, password: '%s', rights: {default: [read, write]}}%n"
+                    .formatted(user, SecretHash.OfPassword.create(password).text()));
+        }
+        run(create + "users --from-file " + Files.writeString(folder.resolve("users.yaml"), entries));
+    }
+}
