@@ -51,9 +51,12 @@ class KubernetesUpgradeTest {
         Kubernetes.start(oldImage, IMAGE);
         createSecrets("old-java", "new-java", "jedis", "lettuce");
         helm("install murmur " + folder + "/chart --set " + VALUES + oldImage.split(":", -1)[1]);
+        LoadPod oldJava = new LoadPod("old-java", oldImage, "old-java", "java");
+        LoadPod newJava = new LoadPod("new-java", IMAGE, "new-java", "java");
+        logInOnTheOldNodes("jedis");
         List<LoadPod> loads = List.of(
-                new LoadPod("old-java", oldImage, "old-java", "java"),
-                new LoadPod("new-java", IMAGE, "new-java", "java"),
+                oldJava,
+                newJava,
                 new LoadPod("jedis", IMAGE, "jedis", "jedis"),
                 new LoadPod("lettuce", IMAGE, "lettuce", "lettuce"));
 
@@ -75,6 +78,23 @@ class KubernetesUpgradeTest {
         Kubernetes.printLogsAndStop();
     }
 
+    /**
+     * Makes the old nodes cache a user's password. Jedis' constructor waits only 2 s for its login and does not retry,
+     * which is too short for a password check on half a core. The upgraded nodes start with empty caches.
+     */
+    private static void logInOnTheOldNodes(String user) {
+        for (String node : pods("metadata.name")) {
+            run("kubectl exec new-java -- env MURMUR_PASSWORD=" + password(user) + " murmur shell -c PING --user "
+                    + user
+                    + " --tls-trust " + PodLoad.LOGIN + "/ca.crt --host " + node
+                    + ".murmur-nodes.default.svc.cluster.local");
+        }
+    }
+
+    private static String password(String user) {
+        return "password-of-" + user;
+    }
+
     private static void refusesUpgradesThatCouldLockOutClients() {
         assertThat(attempt("helm upgrade murmur chart --set image.tag=" + IMAGE_TAG)
                         .output())
@@ -93,7 +113,7 @@ class KubernetesUpgradeTest {
         run(create + "tls --from-file tls.crt=%1$s/murmur.pem,tls.key=%1$s/murmur.key".formatted(folder) + ca);
         StringBuilder entries = new StringBuilder();
         for (String user : users) {
-            String password = "password-of-" + user;
+            String password = password(user);
             run(create + user + " --from-literal username=" + user + " --from-literal password=" + password + ca);
             entries.append("- {name: %s, password: '%s', rights: {default: [read, write]}}%n"
                     .formatted(user, SecretHash.OfPassword.create(password).text()));

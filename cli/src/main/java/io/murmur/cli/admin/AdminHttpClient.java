@@ -35,11 +35,6 @@ import picocli.CommandLine.Option;
 /** Client of the nodes' HTTP API, and the picocli mixin with its address and credential options. */
 final class AdminHttpClient {
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-
-    /** Includes the TLS handshake, which takes seconds in a new JVM with a fraction of a core. */
-    private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(15);
-
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 
@@ -421,7 +416,7 @@ final class AdminHttpClient {
     private HttpClient http() throws IOException {
         HttpClient client = http;
         if (client == null) {
-            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT);
+            HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2));
             SSLContext tls = login.tls();
             if (tls != null) {
                 builder.sslContext(tls).connectTimeout(TLS_CONNECT_TIMEOUT);

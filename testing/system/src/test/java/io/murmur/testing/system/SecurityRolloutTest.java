@@ -15,6 +15,7 @@ import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.PreviousRelease;
 import io.murmur.security.SecretHash;
 import java.io.IOException;
 import java.io.PrintWriter;
