@@ -20,16 +20,6 @@ final class LoadPod {
             ".*/(docker/target/test-classes|fixtures/target/classes|(murmur-fixtures|assertj|jedis"
                     + "|redis-authx|commons-pool2|gson|json|lettuce|reactor|reactive-streams|netty-(codec|resolver)-dns)-[^/]*)";
 
-    private static final String OVERRIDES = """
-            {"spec": {
-              "terminationGracePeriodSeconds": 0,
-              "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}},
-              "volumes": [{"name": "login", "secret": {"secretName": "%s", "optional": true}}],
-              "containers": [{
-                "name": "%s",
-                "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}},
-                "volumeMounts": [{"name": "login", "mountPath": "%s"}]}]}}""";
-
     private final String name;
     private final String exec;
     private final CompletableFuture<Shell.Outcome> outcome;
@@ -43,8 +33,17 @@ final class LoadPod {
     LoadPod(String name, String image, @Nullable String secret, String... clients) {
         this.name = name;
         this.exec = "kubectl exec " + name + " -- ";
+        String overrides = """
+                {"spec": {
+                  "terminationGracePeriodSeconds": 0,
+                  "securityContext": {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}},
+                  "volumes": [{"name": "login", "secret": {"secretName": "%s", "optional": true}}],
+                  "containers": [{
+                    "name": "%s",
+                    "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}},
+                    "volumeMounts": [{"name": "login", "mountPath": "%s"}]}]}}""".formatted(secret == null ? "none" : secret, name, PodLoad.LOGIN);
         run("kubectl run %s --image %s --override-type strategic --overrides '%s' --command -- sleep infinity"
-                .formatted(name, image, OVERRIDES.formatted(secret == null ? "none" : secret, name, PodLoad.LOGIN)));
+                .formatted(name, image, overrides));
         run("kubectl wait --for condition=Ready pod/" + name + " --timeout 5m");
         String files = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> new File(entry).getAbsoluteFile())
