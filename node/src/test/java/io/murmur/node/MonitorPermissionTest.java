@@ -51,7 +51,7 @@ class MonitorPermissionTest {
             /static/common.js /static/key.js /static/picture.js /static/data.js
             /cluster /cluster/safe-to-stop /gossip /ring /ring/{key} /partitions /partitions/{p}
             /caches /caches/{cache} /caches/removals/{id} /hints /anti-entropy /anti-entropy/digests /repairs/{id}
-            /requests /requests/slow /inspect/hot-keys /inspect/space /inspect/queues
+            /requests /requests/slow /inspect/hot-keys /inspect/space /inspect/queues /inspect/security
             /metrics /config /version /connections /log-levels
             """);
 
