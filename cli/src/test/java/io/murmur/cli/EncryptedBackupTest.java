@@ -7,10 +7,8 @@ import io.murmur.cli.admin.ExportCommand;
 import io.murmur.cli.backup.BackupKey;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
-import io.murmur.cli.backup.ChangeArchiver;
 import io.murmur.cli.backup.ChangeSegment;
 import io.murmur.cli.backup.TestBucket;
-import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.node.TestCluster;
@@ -25,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -138,7 +137,6 @@ class EncryptedBackupTest {
         String at = bucket.url("shop") + newKey("key");
         try (TestCluster cluster =
                         TestCluster.started(folder.resolve("nodes"), Map.of("storage.memtable-bytes", "256MiB"), "a");
-                MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             // An SSTable is larger than one part of an upload or download.
             for (int i = 0; i < 200; i++) {
@@ -148,13 +146,7 @@ class EncryptedBackupTest {
             assertThat(run(0, "backup create " + at + http(cluster) + " --keep=1"))
                     .contains("of which 0 B were fetched");
             redis.run("SET later secret");
-            Instant written = Instant.now();
-            ChangeArchive archive = BackupRepository.at(bucket.url("shop"), BackupKey.read(folder.resolve("key")))
-                    .changes("default");
-            try (ChangeArchiver archiver = new ChangeArchiver(client, archive, warning -> {})) {
-                Await.until(
-                        "the write is archived", Duration.ofMinutes(2), () -> hasArchived(archiver, archive, written));
-            }
+            follow(bucket.url("shop"), cluster, redis);
             redis.run("FLUSHDB");
 
             run(0, "backup verify " + at);
@@ -170,9 +162,53 @@ class EncryptedBackupTest {
         assertThat(run(1, "backup list " + bucket.url("shop"))).contains("is encrypted");
     }
 
-    private static boolean hasArchived(ChangeArchiver archiver, ChangeArchive archive, Instant time) {
+    @Test
+    @Tag("soak")
+    void restoresEncryptedArchiveFromDirectoryAfterRestartAndPruning() throws Exception {
+        Path backups = folder.resolve("backups");
+        String at = backups + newKey("key");
+        try (TestCluster cluster = TestCluster.started(folder.resolve("nodes"), "a");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            for (String key : List.of("first", "second")) {
+                run(0, "backup create " + at + http(cluster) + " --keep=1");
+                redis.run("SET " + key + " secret");
+                follow(backups.toString(), cluster, redis);
+            }
+            redis.run("FLUSHDB");
+
+            run(0, "backup verify " + at);
+            run(0, "backup restore " + at + http(cluster) + " --temp-folder=" + temp + " --to=" + Instant.now());
+            assertThat(redis.run("EXISTS first second")).isEqualTo("2");
+        }
+        assertThat(files(backups)).allMatch(file -> file.toString().endsWith(".enc") || file.endsWith("lock"));
+    }
+
+    /** Runs {@code backup follow} with the key file {@code key} until all writes so far are archived. */
+    private void follow(String location, TestCluster cluster, RespClient redis) throws Exception {
+        // Replicas report a change within a second.
+        Instant written = Instant.now().plusSeconds(1);
+        Path key = folder.resolve("key");
+        ChangeArchive archive =
+                BackupRepository.at(location, BackupKey.read(key)).changes("default");
+        FutureTask<String> command =
+                new FutureTask<>(() -> run(1, "backup follow " + location + " --key-file=" + key + http(cluster)));
+        Thread thread = Thread.ofPlatform().start(command);
         try {
-            archiver.step();
+            Await.until(
+                    "the writes are archived",
+                    Duration.ofMinutes(2),
+                    () -> command.isDone() || hasArchived(archive, written, redis));
+            assertThat(command.isDone() ? command.get() : "running").isEqualTo("running");
+        } finally {
+            thread.interrupt();
+            thread.join();
+        }
+    }
+
+    private static boolean hasArchived(ChangeArchive archive, Instant time, RespClient redis) {
+        try {
+            // Without a write, the next segment would be saved only after a minute.
+            redis.run("INCR busy");
             return archive.last()
                     .map(ChangeSegment::completeUntil)
                     .filter(time::isBefore)

@@ -7,7 +7,7 @@ import io.murmur.engine.Cleanup;
 import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,14 +62,12 @@ final class BackupCreateCommand extends Subcommand {
             throw new ParameterException(command(), "--keep must be at least 1, not " + keep);
         }
         BackupRepository backups = folder.open();
+        Set<String> earlierTables = keep == null ? Set.of() : backups.tableNames();
         Backup created = creator.create(node, backups, command());
         if (keep != null) {
-            // The new backup is kept even if a wrong clock has given later names to others.
-            List<String> old = backups.names().reversed().stream()
-                    .filter(name -> !name.equals(created.name()))
-                    .skip(keep - 1L)
-                    .toList();
-            out().println(old.size() + " older backups removed; " + ByteSizes.format(backups.prune(old)) + " freed");
+            BackupRepository.Pruned pruned = backups.prune(created, keep, earlierTables);
+            out().println(pruned.backups() + " older backups removed; " + ByteSizes.format(pruned.freedBytes())
+                    + " freed");
             out().flush();
         }
         return 0;

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -219,8 +218,9 @@ public final class BackupRepository {
                 .map(file -> store.locate(tableFile(file)))
                 .toList();
         if (!missing.isEmpty()) {
-            throw new IOException("no backup was made: " + missing
-                    + " disappeared during the backup; retry when 'backup remove' is not running");
+            throw new IOException(
+                    "no backup was made: " + missing
+                            + " disappeared during the backup; retry when no 'backup remove' or 'backup create --keep' is running");
         }
         ObjectNode json = backup.toJson();
         String text = json.put(CHECKSUM, checksum(json)).toPrettyString() + "\n";
@@ -311,21 +311,35 @@ public final class BackupRepository {
 
     /** Deletes a backup and the files that no other backup needs. Returns the number of bytes freed. */
     public long remove(String name) throws IOException {
-        Set<String> files = read(name).files().stream().map(SavedFile::name).collect(Collectors.toSet());
-        return remove(List.of(name), files::contains);
+        return remove(
+                List.of(name), read(name).files().stream().map(SavedFile::name).collect(Collectors.toSet()));
     }
+
+    /** Returns the names of all complete SSTable files, including those that no backup needs. */
+    public Set<String> tableNames() throws IOException {
+        return store.list(TABLES).stream().filter(Backup::isFileName).collect(Collectors.toSet());
+    }
+
+    /** The result of {@link #prune}. */
+    public record Pruned(int backups, long freedBytes) {}
 
     /**
-     * Deletes backups and all SSTables that no other backup needs, even those that a failed backup has left. Returns the
-     * number of bytes freed.
+     * Deletes the backups before a new one, except the latest {@code keep - 1}, and the SSTables that no backup needs. A
+     * backup that has started later is neither counted nor deleted, and keeps the files that it has downloaded.
+     *
+     * @param earlierTables the result of {@link #tableNames} from before the new backup started; only these are deleted
      */
-    public long prune(List<String> backups) throws IOException {
-        return remove(backups, Backup::isFileName);
+    public Pruned prune(Backup created, int keep, Set<String> earlierTables) throws IOException {
+        List<String> old = names().reversed().stream()
+                .filter(name -> name.compareTo(created.name()) < 0)
+                .skip(keep - 1L)
+                .toList();
+        return new Pruned(old.size(), remove(old, earlierTables));
     }
 
-    private long remove(List<String> backups, Predicate<String> mayDeleteFile) throws IOException {
+    private long remove(List<String> backups, Set<String> deletableTables) throws IOException {
         SortedMap<String, Long> unneeded = store.sizes(TABLES);
-        unneeded.keySet().removeIf(mayDeleteFile.negate());
+        unneeded.keySet().retainAll(deletableTables);
         for (String other : names()) {
             if (!backups.contains(other)) {
                 read(other).files().forEach(file -> unneeded.remove(file.name()));

@@ -56,7 +56,7 @@ public final class ChangeArchive {
     }
 
     private List<ChangeSegment> segments() throws IOException {
-        return segments(store.list(folder));
+        return segments(store.sizes(folder).keySet());
     }
 
     private List<ChangeSegment> segments(Collection<String> names) {

@@ -82,6 +82,7 @@ final class EncryptedStore implements BackupStore {
         return store.list(folder).stream().map(this::withoutSuffix).sorted().toList();
     }
 
+    /** Omits the files that were not written with this key. {@link #list} cannot tell those from directories. */
     @Override
     public SortedMap<String, Long> sizes(String folder) throws IOException {
         SortedMap<String, Long> sizes = new TreeMap<>();

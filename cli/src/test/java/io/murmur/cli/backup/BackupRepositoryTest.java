@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,5 +125,30 @@ class BackupRepositoryTest {
         assertThatThrownBy(() -> backups.fetch(backup.files().getFirst(), offset -> new byte[0]))
                 .hasMessageContaining("is not a valid SSTable file name");
         assertThat(foreign).exists();
+    }
+
+    /** Stores a backup that has one file of its own. */
+    private Backup store(BackupRepository backups, int second) throws IOException {
+        Backup backup = backup(second, "node-00000000-" + second);
+        new FolderStore(folder).write("tables/" + backup.files().getFirst().name(), new byte[2]);
+        backups.write(backup);
+        return backup;
+    }
+
+    @Test
+    void pruningSparesBackupsThatStartedLater() throws IOException {
+        BackupRepository backups = new BackupRepository(folder);
+        store(backups, 1);
+        new FolderStore(folder).write("tables/node-00000000-failed", new byte[2]);
+        Set<String> earlierTables = backups.tableNames();
+        Backup created = store(backups, 2);
+        Backup finished = store(backups, 3);
+        new FolderStore(folder).write("tables/node-00000000-running", new byte[2]);
+
+        assertThat(backups.prune(created, 1, earlierTables)).isEqualTo(new BackupRepository.Pruned(1, 4));
+
+        assertThat(backups.names()).containsExactly(created.name(), finished.name());
+        assertThat(backups.tableNames())
+                .containsExactlyInAnyOrder("node-00000000-2", "node-00000000-3", "node-00000000-running");
     }
 }

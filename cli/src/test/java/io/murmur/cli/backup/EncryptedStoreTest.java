@@ -154,6 +154,17 @@ class EncryptedStoreTest {
     }
 
     @Test
+    void replayTreatsSegmentThatWasReplacedByPlaintextAsMissing() throws IOException {
+        ChangeArchive archive = BackupRepository.at(folder.toString(), key()).changes("default");
+        saveSegment(archive, 1, 10);
+        saveSegment(new BackupRepository(folder).changes("default"), 2, 20);
+        Path third = saveSegment(archive, 3, 30);
+
+        assertThatThrownBy(() -> archive.between(Instant.ofEpochSecond(25), Instant.ofEpochSecond(35)))
+                .hasMessageContaining("nothing was restored: the file before " + third + " is missing");
+    }
+
+    @Test
     void archiveWithoutBackupsRequiresItsKey() throws IOException {
         Path segment = saveSegment(BackupRepository.at(folder.toString(), key()).changes("default"), 1, 10);
 
