@@ -43,7 +43,7 @@ final class AuditLogs {
         return log;
     }
 
-    private static AuditOutput output(AuditSettings settings) throws IOException {
+    static AuditOutput output(AuditSettings settings) throws IOException {
         Path directory = settings.directory();
         if (directory == null) {
             return (isAdmin, line) -> System.out.println(line);
@@ -53,6 +53,10 @@ final class AuditLogs {
         } catch (LinkageError e) {
             // An application that embeds a node may have another logging backend than Logback.
             Logger logger = LoggerFactory.getLogger(AuditLog.class);
+            logger.warn(
+                    "the audit log goes to this logger at level INFO, because writing it to {} needs Logback ({})",
+                    directory,
+                    e.toString());
             return (isAdmin, line) -> logger.info("{}", line);
         }
     }

@@ -5,17 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.node.config.AuditSettings;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.security.audit.AuditOutput;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
 
 class AuditFilesTest {
 
@@ -76,5 +82,22 @@ class AuditFilesTest {
         Path file = Files.createFile(folder.resolve("file"));
 
         assertThatThrownBy(() -> new AuditFiles(file, 20_000)).hasMessageContainingAll(file.toString(), "'audit.log'");
+    }
+
+    @Test
+    void usesLoggerWithoutLogback() throws Exception {
+        URL[] classPath = Stream.of(AuditLogs.class, AuditOutput.class, Logger.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
+            Class<?> settings = loader.loadClass(AuditSettings.class.getName());
+            Method open = loader.loadClass(AuditLogs.class.getName()).getDeclaredMethod("output", settings);
+            open.setAccessible(true);
+
+            Object output = open.invoke(null, settings.getConstructors()[0].newInstance(folder, 20_000L));
+
+            open.getReturnType().getMethod("write", boolean.class, String.class).invoke(output, true, "line");
+        }
+        assertThat(folder).isEmptyDirectory();
     }
 }

@@ -168,6 +168,7 @@ class AuditTest {
         http("GET /metrics", "rita:wrong-secret", "");
         http("GET /metrics", "swapped-secret:rita", "");
         http("GET /ring", "", "");
+        http("GET /threads", ROOT, "");
         http("POST /caches/changes", "rita:ritarita", drop);
         http("POST /caches/changes", ROOT, drop);
         http("POST /caches/changes", ROOT, "{\"password\":\"secret\"}");
@@ -180,6 +181,7 @@ class AuditTest {
                 "login|rita|http|login|||denied",
                 "login||http|login|||denied",
                 "permission||http|GET /ring|||denied",
+                "inspection|root|http|GET /threads|||success",
                 "login|rita|http|login|||success",
                 "permission|rita|http|POST /caches/changes|||denied",
                 "admin|root|http|POST /caches/changes|absent|change=drop|failure",

@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.client.AuthenticationException;
@@ -14,6 +15,7 @@ import io.murmur.security.InsecureClients;
 import io.murmur.security.InsecureClients.Client;
 import io.murmur.security.InsecureClients.Protocol;
 import io.murmur.security.Security;
+import java.io.File;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -98,6 +100,17 @@ class OptionalSecurityTest {
                 .filter(entry -> entry.client().protocol() == Protocol.NODE)
                 .mapToInt(InsecureClients.Entry::connections)
                 .sum();
+    }
+
+    @Test
+    void auditsNodeWithoutCertificate() {
+        File log = cluster.node("a")
+                .configuration()
+                .data()
+                .resolve("audit/access.log")
+                .toFile();
+
+        Await.until("the login of b is recorded", () -> contentOf(log).contains("without a certificate"));
     }
 
     @Test

@@ -43,8 +43,11 @@ final class HttpAudit {
         String target = new String(
                 variables.getOrDefault("key", variables.getOrDefault("id", "")).getBytes(StandardCharsets.ISO_8859_1),
                 StandardCharsets.UTF_8);
+        String error = status.code() < HttpResponseStatus.BAD_REQUEST.code() ? null : status.toString();
         if (status.equals(HttpResponseStatus.UNAUTHORIZED) || status.equals(HttpResponseStatus.FORBIDDEN)) {
             log.record(actor.denied(action, cache, target, status.toString()));
+        } else if (route.accessLevel() == Route.AccessLevel.PROCESS) {
+            log.record(actor.completed(AuditEvent.Type.INSPECTION, action, cache, target, error));
         } else if (route.accessLevel().isAdministration()) {
             // A body that the endpoint has not understood may contain anything.
             JsonNode fields =
@@ -54,7 +57,7 @@ final class HttpAudit {
                     action,
                     fields.path("cache").asText(cache),
                     target.isEmpty() ? describe(fields) : target,
-                    status.code() < HttpResponseStatus.BAD_REQUEST.code() ? null : status.toString()));
+                    error));
         }
     }
 

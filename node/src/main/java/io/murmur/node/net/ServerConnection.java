@@ -326,7 +326,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         recordIfInsecure(ctx.channel());
         Handshake.Welcome welcome = server.welcome(hello);
         send(welcome);
-        if (user != null || (peer != null && Tls.isUsedBy(ctx.channel()))) {
+        if (peer != null && !Tls.isUsedBy(ctx.channel())) {
+            server.audit().record(actor(ctx, hello).admittedWithoutCertificate());
+        } else if (peer != null || user != null) {
             server.audit().record(actor(ctx, hello).loggedIn());
         }
         if (peer == null) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client or node that causes audit events.
  *
- * @param user the user's name, or an empty string for an anonymous client
+ * @param user the name of an existing user, or an empty string for an anonymous client
  * @param address the client's IP address, without the port, which differs for each connection
  */
 public record Actor(Protocol protocol, String user, String address) {
@@ -53,6 +53,11 @@ public record Actor(Protocol protocol, String user, String address) {
     /** Returns the event of a successful login. */
     public AuditEvent loggedIn() {
         return new AuditEvent(AuditEvent.Type.LOGIN, this, "login", "", "", Outcome.SUCCESS, "");
+    }
+
+    /** Returns the event of a node that is admitted although it has not proved its identity. */
+    public AuditEvent admittedWithoutCertificate() {
+        return new AuditEvent(AuditEvent.Type.LOGIN, this, "login", "", "", Outcome.SUCCESS, "without a certificate");
     }
 
     /** Returns the event of a failed login. */

@@ -44,8 +44,13 @@ public record AuditEvent(
         return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH - 3) + "...";
     }
 
-    /** Returns an event that stands for all events of this actor with the same action and outcome. */
+    /**
+     * Returns an event that stands for all events of this actor with the same action and outcome. A success keeps its
+     * cache, so that harmless requests cannot hide which cache is cleared next.
+     */
     AuditEvent withoutDetails() {
-        return new AuditEvent(type, actor, action, "", "", outcome, "details omitted: too many different events");
+        String keptCache = outcome == Outcome.SUCCESS ? cache : "";
+        return new AuditEvent(
+                type, actor, action, keptCache, "", outcome, "details omitted: too many different events");
     }
 }

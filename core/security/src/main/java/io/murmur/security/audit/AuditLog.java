@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Records the logins, denials and administration of a node as lines of JSON, and adds the denials to {@code ACL LOG}.
  *
- * <p>Recording never waits for I/O, because a separate thread writes the lines. Each type and outcome has its own
- * {@link EventWindow} for users, and another for anonymous clients, so a flood of one kind displaces no other. The
- * writing thread also ends the windows, so memory stays bounded while the output is blocked. Thread-safe.
+ * <p>Recording never waits for I/O, because a separate thread writes the lines. Each user has an {@link EventWindow}
+ * per type and outcome, so a flood displaces neither another kind nor another user. Anonymous clients count as one user.
+ * The writing thread also ends the windows, so memory stays bounded while the output is blocked. Thread-safe.
  */
 public final class AuditLog implements AutoCloseable {
 
@@ -37,7 +37,7 @@ public final class AuditLog implements AutoCloseable {
     private static final long WINDOW_SECONDS = 60;
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
-    private record Kind(AuditEvent.Type type, Outcome outcome, boolean isAnonymous) {}
+    private record Kind(AuditEvent.Type type, Outcome outcome, String user) {}
 
     private final AclLog aclLog;
     private final LongSupplier wallMillis;
@@ -105,9 +105,7 @@ public final class AuditLog implements AutoCloseable {
             boolean wasEmpty = unwritten.isEmpty();
             windows.computeIfAbsent(
                             new Kind(
-                                    event.type(),
-                                    event.outcome(),
-                                    event.actor().user().isEmpty()),
+                                    event.type(), event.outcome(), event.actor().user()),
                             kind -> new EventWindow())
                     .add(event, wallMillis.getAsLong(), unwritten);
             isFirstUnwritten = wasEmpty && !unwritten.isEmpty();

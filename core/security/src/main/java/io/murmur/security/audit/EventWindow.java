@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the lines for the events of one type and outcome during one time window. The first occurrence of an event gets
+ * Limits the lines for the events of one user, type and outcome during one time window. The first occurrence of an event gets
  * a line immediately, and its repetitions share one line at the end of the window. Not thread-safe.
  */
 final class EventWindow {
@@ -45,9 +45,11 @@ final class EventWindow {
     private AuditEvent reduce(AuditEvent event) {
         boolean isActorOverLimit = eventsByActor.getOrDefault(event.actor(), 0) >= MAX_EVENTS_PER_ACTOR;
         AuditEvent reduced = isActorOverLimit && !repetitions.containsKey(event) ? event.withoutDetails() : event;
-        return repetitions.size() < MAX_EVENTS || repetitions.containsKey(reduced)
-                ? reduced
-                : new AuditEvent(event.type(), Actor.SELF, "dropped", "", "", event.outcome(), "too many events");
+        if (repetitions.size() < MAX_EVENTS || repetitions.containsKey(reduced)) {
+            return reduced;
+        }
+        Actor anywhere = new Actor(Actor.Protocol.LOCAL, event.actor().user(), "");
+        return new AuditEvent(event.type(), anywhere, "dropped", "", "", event.outcome(), "too many events");
     }
 
     /** Appends a line for each event that was repeated. */

@@ -102,4 +102,24 @@ class AuditLogTest {
         assertThat(count(events, "action", "dropped")).isEqualTo(10_000 - EventWindow.MAX_EVENTS);
         assertThat(count(events, "user", "rita")).isEqualTo(2);
     }
+
+    @Test
+    void floodOfOneUserHidesNeitherItsCachesNorOtherUsers() throws IOException {
+        for (int i = 0; i < 200; i++) {
+            log.record(RITA.completed(AuditEvent.Type.ADMIN, "config|set", "default", "timeout " + i, null));
+        }
+        log.record(RITA.completed(AuditEvent.Type.ADMIN, "flushdb", "orders", "", null));
+        for (int i = 0; i < 2000; i++) {
+            log.record(new Actor(Actor.Protocol.REDIS, "rita", "host" + i)
+                    .completed(AuditEvent.Type.ADMIN, "flushdb", "default", "", null));
+        }
+        log.record(new Actor(Actor.Protocol.REDIS, "root", "10.0.0.2")
+                .completed(AuditEvent.Type.ADMIN, "function|delete", "default", "library", null));
+
+        List<JsonNode> events = close();
+
+        assertThat(count(events, "cache", "orders")).isOne();
+        assertThat(count(events, "user", "rita")).isEqualTo(2201);
+        assertThat(count(events, "target", "library")).isOne();
+    }
 }

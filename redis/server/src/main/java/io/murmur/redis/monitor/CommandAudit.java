@@ -18,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Records the logins, denials and administrative commands of Redis clients in the audit log. Thread-safe. */
@@ -52,7 +54,11 @@ public final class CommandAudit {
 
     private static final int MAX_ARGUMENTS = 32;
 
+    /** Limits the tasks that a script can put on an event loop by calling a denied command again and again. */
+    static final int MAX_QUEUED_DENIALS = 64;
+
     private final AuditLog log;
+    private final Semaphore queuedDenials = new Semaphore(MAX_QUEUED_DENIALS);
 
     public CommandAudit(AuditLog log) {
         this.log = log;
@@ -95,19 +101,20 @@ public final class CommandAudit {
         AuditEvent event =
                 actor(session).denied(denial.command(), denial.cache(), denial.target(), denial.explanation());
         String object = denial.reason().text().equals("command") ? denial.command() : event.target();
-        Runnable record = () -> log.record(
+        Consumer<String> record = client -> log.record(
                 event,
                 new AclLog.Details(
-                        denial.reason().text(),
-                        context,
-                        object,
-                        event.actor().user(),
-                        session.connection().info().text()));
+                        denial.reason().text(), context, object, event.actor().user(), client));
         if (session.loop().inEventLoop()) {
-            record.run();
-        } else {
+            record.accept(session.connection().info().text());
+        } else if (queuedDenials.tryAcquire()) {
             // Scripts run on other threads, but connection state may only be read on its event loop.
-            session.loop().execute(record);
+            session.loop().execute(() -> {
+                queuedDenials.release();
+                record.accept(session.connection().info().text());
+            });
+        } else {
+            record.accept("addr=" + event.actor().address() + " protocol=redis");
         }
     }
 
