@@ -3,7 +3,7 @@ package io.murmur.membership;
 /**
  * Timeouts of the ring consensus, in milliseconds. Each must be at least 2.
  *
- * @param ballotMillis timeout of one ballot
+ * @param ballotMillis initial timeout of one ballot; doubles after a late vote, up to {@code changeMillis}
  * @param minBackoffMillis initial backoff between ballots
  * @param maxBackoffMillis maximum backoff between ballots
  * @param changeMillis overall timeout of a requested change

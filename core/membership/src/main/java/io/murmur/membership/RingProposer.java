@@ -75,7 +75,10 @@ final class RingProposer {
     private @Nullable BallotAttempt attempt;
     private @Nullable Proposal activeProposal;
     private List<NodeId> lastUnresponsive = List.of();
+    private long ballotMillis;
+    private @Nullable Ballot lastTimedOut;
     private Timers.@Nullable Timer ballotTimer;
+
     private Timers.@Nullable Timer backoffTimer;
 
     /**
@@ -100,6 +103,7 @@ final class RingProposer {
         this.random = random;
         this.rings = rings;
         this.round = round;
+        this.ballotMillis = settings.ballotMillis();
         this.backoff = new ConflictBackoff(random, settings.minBackoffMillis(), settings.maxBackoffMillis());
     }
 
@@ -173,6 +177,7 @@ final class RingProposer {
 
     /** Ends any obsolete ballot and re-evaluates all proposals against the newly adopted ring. */
     void adopted(Ring ring) {
+        ballotMillis = settings.ballotMillis();
         if (attempt != null && attempt.epoch() <= ring.epoch()) {
             endAttempt();
         }
@@ -252,8 +257,10 @@ final class RingProposer {
         store.save(RingFiles.ROUND, RingFiles.round(round), () -> {
             if (attempt == fresh) {
                 ballotTimer = timers.after(
-                        Duration.ofMillis(settings.ballotMillis() + random.nextLong(settings.minBackoffMillis())),
-                        this::failed);
+                        Duration.ofMillis(ballotMillis + random.nextLong(settings.minBackoffMillis())), () -> {
+                            lastTimedOut = fresh.ballot();
+                            failed();
+                        });
                 sendAll(fresh);
             }
         });
@@ -292,7 +299,16 @@ final class RingProposer {
         }
     }
 
+    /** Doubles the timeout if a vote came too late, because slow disks could otherwise make every ballot time out. */
+    private void extendTimeoutIfLate(Ballot ballot) {
+        if (lastTimedOut != null && ballot.compareTo(lastTimedOut) <= 0) {
+            lastTimedOut = null;
+            ballotMillis = Math.min(2 * ballotMillis, settings.changeMillis());
+        }
+    }
+
     void receive(NodeId from, RingMessage.Promise promise) {
+        extendTimeoutIfLate(promise.ballot());
         BallotAttempt current = attempt;
         Proposal proposal = activeProposal;
         if (current == null || proposal == null || !current.promise(from, promise)) {
@@ -306,6 +322,7 @@ final class RingProposer {
     }
 
     void receive(NodeId from, RingMessage.Accepted accepted) {
+        extendTimeoutIfLate(accepted.ballot());
         BallotAttempt current = attempt;
         if (current != null && current.accepted(from, accepted)) {
             endAttempt();

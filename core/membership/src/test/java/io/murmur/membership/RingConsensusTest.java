@@ -483,6 +483,26 @@ class RingConsensusTest {
     }
 
     @Test
+    void waitsLongerAfterALateVote() {
+        fixture.receive(B, new RingMessage.Decided(1, FIRST));
+        propose(JOIN);
+        Ballot first = fixture.take(RingMessage.Prepare.class).getFirst().ballot();
+
+        // Each promise arrives about 500 ms after its ballot began, and the initial timeout is 300 ms.
+        fixture.advance(500);
+        fixture.receive(B, new RingMessage.Promise(1, 2, first, null, null));
+        Ballot second = fixture.take(RingMessage.Prepare.class).getFirst().ballot();
+        fixture.advance(350);
+        fixture.receive(B, new RingMessage.Promise(1, 2, second, null, null));
+        assertThat(fixture.take(RingMessage.Accept.class)).isEmpty();
+
+        Ballot third = fixture.take(RingMessage.Prepare.class).getFirst().ballot();
+        fixture.advance(320);
+        fixture.receive(B, new RingMessage.Promise(1, 2, third, null, null));
+        assertThat(fixture.take(RingMessage.Accept.class)).extracting("ballot").containsOnly(third);
+    }
+
+    @Test
     void sendsRingToLaggingVoterOnce() {
         fixture.receive(B, new RingMessage.Decided(1, FIRST));
         propose(JOIN);
