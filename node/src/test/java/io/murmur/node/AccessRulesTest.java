@@ -340,6 +340,11 @@ class AccessRulesTest {
         int slot = Key.of("default", "{t}").slot();
         assertThat(shop.run("CLUSTER GETKEYSINSLOT " + slot + " 5")).isEqualTo("[\"a:{t}\", \"r:{t}\"]");
         assertThat(shop.run("CLUSTER COUNTKEYSINSLOT " + slot)).isEqualTo("2");
+        assertThat(shop.run("KEYS *1")).contains("a:1", "r:1").doesNotContain("{t}", "w:1");
+        List<?> ofRoot = (List<?>) Objects.requireNonNull(root.call("CLUSTERSCAN", "0", "SLOT", "" + slot));
+        assertThat(shop.run("CLUSTERSCAN " + ofRoot.getFirst() + " SLOT " + slot))
+                .as("another user's cursor at a hidden key restarts the slot")
+                .contains("a:{t}");
         assertThat(shop.run("INFO keyspace")).doesNotContain("keys=");
 
         grant("'~a:*'", CHANNELS);

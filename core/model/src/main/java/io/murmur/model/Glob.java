@@ -44,6 +44,15 @@ public final class Glob {
         return pattern;
     }
 
+    /** Returns the bytes before the first special character of a pattern. All matching keys start with them. */
+    public static byte[] literalPrefix(byte[] pattern) {
+        int length = 0;
+        while (length < pattern.length && "*?[\\".indexOf(pattern[length]) < 0) {
+            length++;
+        }
+        return Arrays.copyOf(pattern, length);
+    }
+
     /** Returns the pattern, which must not be modified. */
     public byte[] pattern() {
         return pattern;

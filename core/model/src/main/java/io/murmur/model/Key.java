@@ -102,6 +102,10 @@ public final class Key implements Comparable<Key> {
         return bytes;
     }
 
+    public boolean startsWith(byte[] prefix) {
+        return bytes.length >= prefix.length && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
+    }
+
     /** Returns the key's Redis Cluster hash slot, 0 to 16383. */
     public int slot() {
         return slot;

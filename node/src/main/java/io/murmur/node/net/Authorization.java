@@ -86,12 +86,16 @@ sealed interface Authorization {
         }
     }
 
-    /** The given request replaces the client's, and may need {@linkplain ReadableKeys#continuation further ones}. */
-    record FilteredListing(ClientRequest.GetKeys request, ReadableKeys readable) implements Authorization {
+    /** The client's request is restricted to readable keys, and may need {@linkplain ReadableKeys#continuation further ones}. */
+    record FilteredListing(ClientRequest.GetKeys original, ReadableKeys readable) implements Authorization {
+
+        ClientRequest.GetKeys request() {
+            return readable.restrict(original);
+        }
 
         ClientReply filterReply(ClientReply reply) {
             return reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Keys page
-                    ? new ClientReply.One(one.id(), one.epoch(), readable.filter(page))
+                    ? new ClientReply.One(one.id(), one.epoch(), readable.filter(page, original.prefix()))
                     : reply;
         }
     }
@@ -153,11 +157,7 @@ sealed interface Authorization {
             case ClientRequest.AcquireTag tag ->
                 single(tag, tagDenial(tag.cache(), tag.tag().getBytes(UTF_8), user));
             case ClientRequest.GetKeys keys ->
-                listing(
-                        keys,
-                        keys.cache(),
-                        user,
-                        readable -> new FilteredListing(readable.fromReadablePosition(keys), readable));
+                listing(keys, keys.cache(), user, readable -> new FilteredListing(keys, readable));
             case ClientRequest.GetChanges changes ->
                 listing(
                         changes,

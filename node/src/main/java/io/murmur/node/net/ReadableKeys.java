@@ -93,14 +93,18 @@ record ReadableKeys(User user, String cache) {
     }
 
     /**
-     * Returns a request that starts after a readable key, or at the start of its slot. With any other position, a
-     * client could find hidden names by binary search.
+     * Returns a request that starts after a readable key or at the start of its slot, and whose prefix is empty unless
+     * it selects only readable keys. With any other position or prefix, the end of the page would show whether a guess
+     * at a hidden name is right. The caller must apply the original prefix to the result.
      */
-    GetKeys fromReadablePosition(GetKeys request) {
+    GetKeys restrict(GetKeys request) {
         Key after = request.after();
-        return after == null || (after.isEntryOf(cache) && contains(after))
-                ? request
-                : at(request, request.slot(), null);
+        byte[] prefix = request.prefix();
+        return at(
+                request,
+                request.slot(),
+                after != null && after.isEntryOf(cache) && contains(after) ? after : null,
+                prefix == null || user.hasPermissionOnPrefix(Permission.READ, cache, prefix) ? prefix : new byte[0]);
     }
 
     /**
@@ -115,7 +119,7 @@ record ReadableKeys(User user, String cache) {
                         && !contains(page.after())
                         && page.nextSlot() <= firstSlot(request)
                         && page.live().stream().noneMatch(this::contains)
-                ? at(request, page.nextSlot(), page.after())
+                ? at(request, page.nextSlot(), page.after(), request.prefix())
                 : null;
     }
 
@@ -126,16 +130,21 @@ record ReadableKeys(User user, String cache) {
     }
 
     /** Filters a page that has no {@link #continuation}, and moves its end back to a position without a hidden key. */
-    Keys filter(Keys page) {
+    Keys filter(Keys page, byte @Nullable [] prefix) {
         List<Key> live = page.live().stream().filter(this::contains).toList();
         Key after = page.after();
         if (after != null && !contains(after)) {
             after = !live.isEmpty() && live.getLast().slot() == page.nextSlot() ? live.getLast() : null;
         }
-        return new Keys(live, page.nextSlot(), after);
+        return new Keys(
+                live.stream()
+                        .filter(key -> prefix == null || key.startsWith(prefix))
+                        .toList(),
+                page.nextSlot(),
+                after);
     }
 
-    private static GetKeys at(GetKeys request, int slot, @Nullable Key after) {
+    private static GetKeys at(GetKeys request, int slot, @Nullable Key after, byte @Nullable [] prefix) {
         return new GetKeys(
                 request.id(),
                 request.epoch(),
@@ -146,6 +155,6 @@ record ReadableKeys(User user, String cache) {
                 request.limit(),
                 request.level(),
                 request.changedSinceMillis(),
-                request.prefix());
+                prefix);
     }
 }

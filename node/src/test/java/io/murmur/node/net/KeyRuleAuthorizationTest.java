@@ -26,6 +26,7 @@ import io.murmur.security.User;
 import io.murmur.security.Users;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -262,12 +263,26 @@ class KeyRuleAuthorizationTest {
         ClientReply.Keys onlyHidden = new ClientReply.Keys(List.of(hidden), slot, hidden);
         ClientReply reply = new ClientReply.One(1, 1, onlyHidden);
 
-        assertThat(readable.filter(new ClientReply.Keys(List.of(own, hidden), slot, hidden)))
+        assertThat(readable.filter(new ClientReply.Keys(List.of(own, hidden), slot, hidden), null))
                 .isEqualTo(new ClientReply.Keys(List.of(own), slot, own));
         assertThat(readable.continuation(getKeys(slot - 1, null), reply)).isNull();
-        assertThat(readable.filter(onlyHidden)).isEqualTo(new ClientReply.Keys(List.of(), slot, null));
+        assertThat(readable.filter(onlyHidden, null)).isEqualTo(new ClientReply.Keys(List.of(), slot, null));
         assertThat(readable.continuation(getKeys(0, own), reply)).isEqualTo(getKeys(slot, hidden));
-        assertThat(readable.fromReadablePosition(getKeys(slot, hidden))).isEqualTo(getKeys(slot, null));
-        assertThat(readable.fromReadablePosition(getKeys(slot, own))).isEqualTo(getKeys(slot, own));
+        assertThat(readable.restrict(getKeys(slot, hidden))).isEqualTo(getKeys(slot, null));
+        assertThat(readable.restrict(getKeys(slot, own))).isEqualTo(getKeys(slot, own));
+    }
+
+    @Test
+    void replicasReceiveOnlyPrefixesOfReadableKeys() {
+        ReadableKeys readable = new ReadableKeys(USER, CACHE);
+
+        assertThat(Stream.of("own:", "r:1", "own", "w:", "other")
+                        .map(prefix ->
+                                new ClientRequest.GetKeys(1, 1, 0, CACHE, 0, null, 1, null, 0, prefix.getBytes(UTF_8)))
+                        .map(request -> new String(
+                                Objects.requireNonNull(
+                                        readable.restrict(request).prefix()),
+                                UTF_8)))
+                .containsExactly("own:", "r:1", "", "", "");
     }
 }

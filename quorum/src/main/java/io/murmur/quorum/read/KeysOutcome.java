@@ -3,7 +3,6 @@ package io.murmur.quorum.read;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.protocol.Failure;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +21,7 @@ public sealed interface KeysOutcome {
 
         /** Returns the keys of this page whose bytes start with {@code prefix}. */
         public List<Key> startingWith(byte[] prefix) {
-            return live.stream()
-                    .filter(key -> key.bytes().length >= prefix.length
-                            && Arrays.equals(key.bytes(), 0, prefix.length, prefix, 0, prefix.length))
-                    .toList();
+            return live.stream().filter(key -> key.startsWith(prefix)).toList();
         }
     }
 

@@ -4,6 +4,7 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
+import io.murmur.model.Glob;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.SlotSet;
@@ -13,7 +14,6 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,7 +21,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Routes each command to the staged keyspace of its transaction or script, or otherwise to the cluster. Listings and counts omit the keys that the user may not read. */
+/**
+ * Routes each command to the staged keyspace of its transaction or script, or otherwise to the cluster. Listings and
+ * counts omit the keys that the user may not read.
+ */
 public final class CallKeyspace implements Keyspace {
 
     private final Keyspace cluster;
@@ -153,17 +156,21 @@ public final class CallKeyspace implements Keyspace {
             int limit,
             byte @Nullable [] pattern,
             Consumer<KeyPage> callback) {
-        if (!hidesKeys(call)) {
+        User user = call.session().user();
+        if (user == null || !hidesKeys(call)) {
             run(call, keyspace -> keyspace.list(call, slots, after, limit, pattern, callback));
             return;
         }
-        Consumer<KeyPage> filter = page -> callback.accept(new KeyPage(
-                page.keys().stream()
-                        .filter(key -> call.session().mayRead(key.cache(), key.bytes()))
-                        .toList(),
-                page.rest(),
-                page.last()));
-        run(call, keyspace -> keyspace.list(call, slots, after, limit, narrowed(call, pattern), filter));
+        Consumer<KeyPage> filter = page -> {
+            Glob glob = pattern == null ? null : new Glob(pattern);
+            List<Key> keys = page.keys().stream()
+                    .filter(key -> call.session().mayRead(key.cache(), key.bytes()))
+                    .filter(key -> glob == null || glob.matches(key.bytes()))
+                    .toList();
+            callback.accept(new KeyPage(keys, page.rest(), page.last()));
+        };
+        byte[] restricted = patternForReplicas(user, call.cache().name(), pattern);
+        run(call, keyspace -> keyspace.list(call, slots, after, limit, restricted, filter));
     }
 
     private static boolean hidesKeys(CommandCall call) {
@@ -171,14 +178,16 @@ public final class CallKeyspace implements Keyspace {
                 && !call.session().mayReadAll(call.cache().name());
     }
 
-    /** Replaces a pattern for all keys with that of the user's only key rule, so that replicas omit the other keys. */
-    private static byte @Nullable [] narrowed(CommandCall call, byte @Nullable [] pattern) {
-        User user = call.session().user();
-        if (user == null || (pattern != null && !Arrays.equals(pattern, new byte[] {'*'}))) {
+    /**
+     * Returns the client's pattern if it matches only readable keys, and otherwise the user's only key rule or null.
+     * Matching keys fill a page, so the cursor would otherwise show whether a guess at a hidden name is right.
+     */
+    static byte @Nullable [] patternForReplicas(User user, String cache, byte @Nullable [] pattern) {
+        if (pattern != null && user.hasPermissionOnPrefix(Permission.READ, cache, Glob.literalPrefix(pattern))) {
             return pattern;
         }
-        List<String> readable = user.keyPatterns(Permission.READ, call.cache().name());
-        return readable.size() == 1 ? readable.getFirst().getBytes(StandardCharsets.UTF_8) : pattern;
+        List<String> readable = user.keyPatterns(Permission.READ, cache);
+        return readable.size() == 1 ? readable.getFirst().getBytes(StandardCharsets.UTF_8) : null;
     }
 
     @Override

@@ -142,7 +142,10 @@ public final class ScanCommands implements CommandGroup {
             scan.count = Math.min(scan.count, MAX_COUNT_WITH_TYPE);
         }
         Key resumeKey = cursorCache.find(cursor, call.cache().name());
-        if (cursor.hash() == 0 || resumeKey != null) {
+        if (cursor.hash() == 0) {
+            scan.start(cursor.slot(), null);
+        } else if (resumeKey != null && call.session().mayRead(resumeKey.cache(), resumeKey.bytes())) {
+            // All users share the cached cursors, so one for a hidden key must behave like an unknown one.
             scan.start(cursor.slot(), resumeKey);
         } else {
             find(call, cursor, null, scan);
