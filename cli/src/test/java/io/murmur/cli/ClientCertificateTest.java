@@ -10,8 +10,10 @@ import io.murmur.node.SecurityFiles;
 import io.murmur.node.TestCertificateAuthority;
 import io.murmur.node.TestCluster;
 import io.murmur.node.WireSecurityTest;
+import io.murmur.security.PrivateKeys;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
+import io.murmur.transport.ReloadingSslContext;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Tls;
 import java.net.URI;
@@ -26,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSessionContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +81,25 @@ class ClientCertificateTest {
                     .contains("tls.peer-trust", "not trusted");
             assertThat(probeHealth(cluster, Tls.context(trust))).isEqualTo(200);
         }
+    }
+
+    @Test
+    void keepsPreviousCertificateUntilItsKeyIsReplacedToo() throws Exception {
+        TestCertificateAuthority ca = new TestCertificateAuthority(folder, "clients");
+        ca.issue("shop");
+        ca.issue("renewed");
+        Path certificate = folder.resolve("shop.pem");
+        Path key = folder.resolve("shop.key");
+        SSLContext context = ReloadingSslContext.of(null, certificate, key, PrivateKeys::read);
+        SSLSessionContext previous = context.getClientSessionContext();
+
+        Files.writeString(certificate, Files.readString(folder.resolve("renewed.pem")) + "\n".repeat(10));
+        assertThat(context.getClientSessionContext()).isSameAs(previous);
+        assertThatThrownBy(() -> ReloadingSslContext.of(null, certificate, key, PrivateKeys::read))
+                .hasMessageContaining("shop.key is not the key of the first certificate in");
+
+        Files.writeString(key, Files.readString(folder.resolve("renewed.key")));
+        assertThat(context.getClientSessionContext()).isNotSameAs(previous);
     }
 
     private static MurmurClient.Builder builder(String address, SSLContext context) {

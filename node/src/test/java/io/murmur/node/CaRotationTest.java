@@ -8,6 +8,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.NodeId;
+import io.murmur.node.inspect.SecurityQuery;
 import io.murmur.node.net.ConnectionSnapshot;
 import io.murmur.protocol.Handshake;
 import io.murmur.transport.ReloadingSslContext;
@@ -97,6 +98,14 @@ class CaRotationTest {
         cluster.reloadSecurityFiles();
     }
 
+    private String reportedAuthorities() {
+        return new SecurityQuery(cluster.node("a").security())
+                .answerLocally()
+                .join()
+                .trusted()
+                .toString();
+    }
+
     private SSLSocket socket(SSLContext tls, int port) throws IOException {
         return (SSLSocket) tls.getSocketFactory().createSocket(LOOPBACK, port);
     }
@@ -149,7 +158,10 @@ class CaRotationTest {
             subscriber.run("SUBSCRIBE news");
             List<String> before = inbound(ConnectionSnapshot.Kind.FROM_NODE);
 
-            trust(oldPem + newPem, "ca.pem", "nodes.pem", "client.pem");
+            trust(oldPem + newPem, "ca.pem");
+            assertThat(reportedAuthorities()).containsOnlyOnce("for clients only");
+            trust(oldPem + newPem, "nodes.pem", "client.pem");
+            assertThat(reportedAuthorities()).doesNotContain("for clients only");
             replaceNodeCertificates();
             publishUntil(
                     publisher,

@@ -164,6 +164,18 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
+    /**
+     * Applies the current users file to an earlier verdict. Call it on a connection's event loop when the verdict
+     * arrives, because a reload in between has skipped the connection, which had no user yet.
+     */
+    public Verdict revalidate(Verdict verdict) {
+        if (!(verdict instanceof Verdict.Authenticated(User before))) {
+            return verdict;
+        }
+        User current = users.get().named(before.name());
+        return current != null && current.secret().equals(before.secret()) ? new Verdict.Authenticated(current) : WRONG;
+    }
+
     /** Returns the result if no hashing is needed. Otherwise starts or joins an asynchronous check and returns null. */
     private @Nullable Verdict resolveOrEnqueue(
             WireCredentials.Password credentials, String address, Consumer<Verdict> callback) {

@@ -9,9 +9,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -41,8 +38,6 @@ record Certificates(
         Trust inboundPeers,
         Trust outbound) {
 
-    private static final byte[] PROBE = {1, 2, 3, 4};
-
     /**
      * Loads and validates the certificate, key and trust files.
      *
@@ -51,8 +46,8 @@ record Certificates(
     static Certificates load(SecuritySettings files, Instant now) throws IOException {
         List<X509Certificate> chain = Pem.certificates(files.certificate());
         X509Certificate certificate = chain.get(0);
-        PrivateKey key = PrivateKeys.read(files.key());
-        if (!isPair(key, certificate.getPublicKey())) {
+        Tls.Identity identity = new Tls.Identity(PrivateKeys.read(files.key()), chain);
+        if (!identity.hasMatchingKey()) {
             throw new IOException(files.key() + " (tls.key) is not the key of the first certificate in "
                     + files.certificate() + " (tls.certificate)");
         }
@@ -82,7 +77,6 @@ record Certificates(
                     "tls.require-client-certificate needs separate CAs, or every client could act as a node;"
                             + " put the clients' CA in tls.trust, and only the nodes' CA in tls.peer-trust");
         }
-        Tls.Identity identity = new Tls.Identity(key, chain);
         Set<X509Certificate> accepted = new LinkedHashSet<>(trusted);
         accepted.addAll(peerAuthorities);
         try {
@@ -120,26 +114,6 @@ record Certificates(
             certificate.verify(authority.getPublicKey());
             return true;
         } catch (GeneralSecurityException e) {
-            return false;
-        }
-    }
-
-    private static boolean isPair(PrivateKey privateKey, PublicKey publicKey) {
-        String algorithm = switch (privateKey.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> privateKey.getAlgorithm();
-        };
-        try {
-            Signature signing = Signature.getInstance(algorithm);
-            signing.initSign(privateKey);
-            signing.update(PROBE);
-            byte[] signature = signing.sign();
-            signing.initVerify(publicKey);
-            signing.update(PROBE);
-            return signing.verify(signature);
-        } catch (GeneralSecurityException e) {
-            // The keys use different algorithms, such as RSA and EC.
             return false;
         }
     }

@@ -199,6 +199,11 @@ public final class Security implements AutoCloseable {
         return certificates.current().inbound().authorities();
     }
 
+    /** Returns the CAs in {@code tls.peer-trust}. */
+    public Set<X509Certificate> nodeAuthorities() {
+        return certificates.current().inboundPeers().authorities();
+    }
+
     /**
      * Returns the first pipeline handler for an inbound connection. It uses the current certificates, and starts a
      * {@link TrustMonitor}.

@@ -90,6 +90,21 @@ class AuthenticatorTest {
     }
 
     @Test
+    void appliesReloadThatOvertakesAVerdict() throws Exception {
+        Verdict earlier = verdict(alice("secret"), "10.0.0.1");
+
+        User demoted = new User("alice", ALICE.secret(), Map.of(User.ANY_CACHE, Set.of(Permission.READ)));
+        users = Users.of(List.of(demoted));
+        assertThat(authenticator.revalidate(earlier)).isEqualTo(new Verdict.Authenticated(demoted));
+
+        users = Users.of(List.of(new User("alice", SecretHash.OfPassword.create("changed", 1000), ALL)));
+        assertThat(authenticator.revalidate(earlier)).isInstanceOf(Verdict.Refused.class);
+
+        users = Users.of(List.of(ROBOT));
+        assertThat(authenticator.revalidate(earlier)).isInstanceOf(Verdict.Refused.class);
+    }
+
+    @Test
     void neverHashesACorrectPasswordAgain() throws Exception {
         verdict(alice("secret"), "10.0.0.1");
         CountDownLatch occupied = blockHashingThread();

@@ -79,7 +79,7 @@ public final class ReloadingSslContext extends SSLContext {
      * Creates a context that also presents a client certificate.
      *
      * @param trust null to trust the JDK's CAs
-     * @throws IOException if a file is unusable
+     * @throws IOException if a file is unusable, or the key does not belong to the certificate
      */
     public static SSLContext of(@Nullable Path trust, Path certificate, Path key, KeyReader keys) throws IOException {
         List<Path> paths =
@@ -87,6 +87,9 @@ public final class ReloadingSslContext extends SSLContext {
         return new ReloadingSslContext(new FileReloader<>("certificates", paths, () -> {
             List<X509Certificate> authorities = trust == null ? null : Pem.certificates(trust);
             Tls.Identity identity = new Tls.Identity(keys.read(key), Pem.certificates(certificate));
+            if (!identity.hasMatchingKey()) {
+                throw new IOException(key + " is not the key of the first certificate in " + certificate);
+            }
             return new Loaded(
                     Tls.context(authorities, identity),
                     Trust.of(authorities == null ? List.of() : authorities, identity));

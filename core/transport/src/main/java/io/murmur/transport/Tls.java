@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
@@ -33,7 +34,31 @@ public final class Tls {
     private Tls() {}
 
     /** A private key and its certificate chain, leaf first. */
-    public record Identity(PrivateKey key, List<X509Certificate> chain) {}
+    public record Identity(PrivateKey key, List<X509Certificate> chain) {
+
+        private static final byte[] PROBE = {1, 2, 3, 4};
+
+        /** Returns whether the key belongs to the first certificate. If it does not, every handshake fails. */
+        public boolean hasMatchingKey() {
+            String algorithm = switch (key.getAlgorithm()) {
+                case "RSA" -> "SHA256withRSA";
+                case "EC" -> "SHA256withECDSA";
+                default -> key.getAlgorithm();
+            };
+            try {
+                Signature signing = Signature.getInstance(algorithm);
+                signing.initSign(key);
+                signing.update(PROBE);
+                byte[] signature = signing.sign();
+                signing.initVerify(chain.get(0).getPublicKey());
+                signing.update(PROBE);
+                return signing.verify(signature);
+            } catch (GeneralSecurityException e) {
+                // The keys use different algorithms, such as RSA and EC.
+                return false;
+            }
+        }
+    }
 
     /**
      * Creates a context for outbound connections.

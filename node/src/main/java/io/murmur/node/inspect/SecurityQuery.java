@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +64,17 @@ public final class SecurityQuery implements ClusterQuery<SecurityQuery.Answer> {
                                 security.isOptional() ? "optional" : "on",
                                 describe(security.issuers()),
                                 security.certificate().getNotAfter().toInstant().toString(),
-                                describe(security.authorities()),
+                                describeTrusted(security),
                                 security.insecureClients().list()));
+    }
+
+    /** Marks the CAs that {@code tls.peer-trust} lacks, because nodes with their certificates would be rejected. */
+    private static List<String> describeTrusted(Security security) {
+        Set<X509Certificate> ofNodes = security.nodeAuthorities();
+        return security.authorities().stream()
+                .map(authority -> describe(authority) + (ofNodes.contains(authority) ? "" : " for clients only"))
+                .sorted()
+                .toList();
     }
 
     private static List<String> describe(Collection<X509Certificate> authorities) {

@@ -255,11 +255,12 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                     notAuthenticated("this node requires a user and password or a token, but the client sent neither"));
         } else {
             stage = Stage.AUTHENTICATING;
-            security.authenticator()
-                    .check(
-                            hello.credentials(),
-                            Addresses.host(ctx.channel()),
-                            verdict -> ctx.executor().execute(() -> onAuthenticated(ctx, hello, verdict)));
+            Authenticator authenticator = security.authenticator();
+            authenticator.check(
+                    hello.credentials(),
+                    Addresses.host(ctx.channel()),
+                    verdict -> ctx.executor()
+                            .execute(() -> onAuthenticated(ctx, hello, authenticator.revalidate(verdict))));
         }
     }
 
@@ -271,8 +272,6 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
             case Authenticator.Verdict.Authenticated known -> {
                 user = known.user();
                 admit(ctx, hello);
-                // The users file may have changed during authentication.
-                revalidateUser();
             }
             case Authenticator.Verdict.Refused refused ->
                 rejectLogin(

@@ -241,7 +241,7 @@ public final class ConnectionCommands implements CommandGroup {
                         host,
                         verdict -> session.loop().execute(() -> {
                             session.setLoggingIn(false);
-                            switch (verdict) {
+                            switch (security.authenticator().revalidate(verdict)) {
                                 case Authenticator.Verdict.Authenticated known -> {
                                     audit.recordLogin(session, known.user());
                                     try {
