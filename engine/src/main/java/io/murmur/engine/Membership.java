@@ -156,7 +156,7 @@ public final class Membership {
     private final NodeIdentities identities;
     private @Nullable Gossiper gossiper;
 
-    /** The cluster-mode ports of this node, until they are published. */
+    /** The cluster-mode ports of this node, until it adopts its first ring. */
     private @Nullable ClusterModePorts unpublishedPorts;
 
     private long startedNanos;
@@ -374,13 +374,16 @@ public final class Membership {
     }
 
     /**
-     * Adds the cluster-mode ports to gossip once all nodes can decode them. Contacts the other nodes immediately,
-     * because a Redis client may keep the first slot map that it gets from a new cluster.
+     * Adds the cluster-mode ports to gossip if all nodes of this process's first ring can decode them. Contacts the other
+     * nodes immediately, because a Redis client may keep the first slot map that it gets from a new cluster.
+     *
+     * <p>A running node never changes its address in the slot map, because Lettuce would close its connection to the old
+     * address and fail the commands in flight.
      */
     private void publishClusterModePorts(Ring ring) {
         ClusterModePorts ports = unpublishedPorts;
+        unpublishedPorts = null;
         if (ports != null && ring.version() >= ClusterVersion.V5) {
-            unpublishedPorts = null;
             gossiper().update(attributes -> attributes.withClusterMode(ports));
             ring.participants().stream()
                     .map(Member::id)

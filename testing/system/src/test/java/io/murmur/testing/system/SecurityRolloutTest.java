@@ -16,7 +16,6 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.PreviousRelease;
-import io.murmur.fixtures.RespClient;
 import io.murmur.security.SecretHash;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -211,12 +210,10 @@ class SecurityRolloutTest {
         Optional<PreviousRelease> release = PreviousRelease.find();
         startCluster(release.isPresent() ? release.get().classPath() : CLASS_PATH, "off");
 
-        Application first = new Application(false);
-        roll("optional", false, first);
-        first.verifyAndClose();
-        finalizeUpgrade();
-
         Application plain = new Application(false);
+        roll("optional", false, plain);
+        assertThat(murmur(true, 0, "upgrade", "finalize")).startsWith("0:");
+        plain.awaitProgress();
         Application secure = new Application(true);
         awaitStatus(status -> status.startsWith("4:") && status.contains(plain.name));
         plain.verifyAndClose();
@@ -237,20 +234,6 @@ class SecurityRolloutTest {
         secure.verifyAndClose();
         roll("off", false, plainAgain);
         plainAgain.verifyAndClose();
-    }
-
-    /** Runs without load, because Lettuce can fail a command when the slot map moves to the cluster-mode ports. */
-    private void finalizeUpgrade() {
-        assertThat(murmur(true, 0, "upgrade", "finalize")).startsWith("0:");
-        for (int node = 0; node < NODES; node++) {
-            int port = cluster.respPort(node);
-            Nodes.await("the slot map has the cluster-mode ports", () -> {
-                try (RespClient redis = new RespClient(port)) {
-                    String slotMap = redis.run("CLUSTER NODES");
-                    return IntStream.range(0, NODES).noneMatch(i -> slotMap.contains(":" + cluster.respPort(i) + "@"));
-                }
-            });
-        }
     }
 
     private void changeAuthority(String oldCa, String newCa, Application load) throws IOException {
