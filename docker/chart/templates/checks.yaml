@@ -34,6 +34,9 @@
 {{- if and .Values.backup.schedule (eq (empty .Values.backup.s3) (empty .Values.backup.volumeClaim)) }}
   {{- fail "backup.schedule needs exactly one of backup.s3 and backup.volumeClaim" }}
 {{- end }}
+{{- if and .Values.backup.schedule (gt (len (print $name "-backup")) 52) }}
+  {{- fail (printf "the CronJob name %s-backup exceeds 52 characters; shorten the release name" $name) }}
+{{- end }}
 
 {{- range list "name" "data" "zone" "seeds" "host" "advertised-host" "port" "http.host" "http.port" "resp.port" "join" "instance-id" "replace" "http.token" "http.token-file" "security" "users" "tls.certificate" "tls.key" "tls.trust" }}
   {{- if hasKey $.Values.config . }}

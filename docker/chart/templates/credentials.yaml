@@ -5,7 +5,10 @@
 {{- $security := .Values.security }}
 {{- $caCertificate := "" }}
 
-{{- if not $security.tlsSecret }}
+{{- if $security.tlsSecret }}
+{{- /* Clients that mount a user's Secret still need a CA certificate in it. */}}
+{{- $caCertificate = dig "data" "ca.crt" "" (lookup "v1" "Secret" $namespace $security.tlsSecret) }}
+{{- else }}
 {{- $days := 3650 }}
 {{- $stored := (lookup "v1" "Secret" $namespace (print $name "-generated-ca")).data }}
 {{- $ca := "" }}
@@ -16,8 +19,11 @@
 {{- end }}
 {{- $caCertificate = b64enc $ca.Cert }}
 
-{{- $service := printf "%s.%s" $name $namespace }}
-{{- $dnsNames := list (print "*." (include "murmur.domain" .)) $name $service (print $service ".svc") (print $service ".svc." .Values.clusterDomain) "localhost" }}
+{{- $dnsNames := list (print "*." (include "murmur.domain" .)) "localhost" }}
+{{- range $service := list $name (print $name "-nodes") }}
+  {{- $qualified := printf "%s.%s" $service $namespace }}
+  {{- $dnsNames = concat $dnsNames (list $service $qualified (print $qualified ".svc") (print $qualified ".svc." $.Values.clusterDomain)) }}
+{{- end }}
 {{- $dnsNames = concat $dnsNames ($security.extraDnsNames | default list) }}
 {{- $issuedFor := list $caCertificate $dnsNames | toJson | sha256sum }}
 {{- $existing := lookup "v1" "Secret" $namespace (include "murmur.tlsSecret" .) }}

@@ -13,6 +13,9 @@
   {{- if and (ne $mode "off") (not (and $security.tlsSecret $security.usersSecret .Values.httpTokenSecret)) }}
     {{- fail (printf "without access to the cluster, each rendering would replace the credentials and lock out clients; set security.tlsSecret, security.usersSecret and httpTokenSecret. A running cluster without security needs security.mode=off or optional. %s" $otherwise) }}
   {{- end }}
+  {{- if not .Values.httpTokenSecret }}
+    {{- fail (printf "without access to the cluster, each rendering would replace the HTTP token, and the nodes would reject the Jobs; set httpTokenSecret. %s" $otherwise) }}
+  {{- end }}
   {{- if $hasDefaultClients }}
     {{- fail (printf "without access to the cluster, the chart cannot tell whether the NetworkPolicy is new and would lock out clients; %s. %s" $chooseClients $otherwise) }}
   {{- end }}

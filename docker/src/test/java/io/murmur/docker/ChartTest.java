@@ -93,7 +93,8 @@ class ChartTest {
                 Files.writeString(folder.resolve("users"), secret(objects, "murmur-generated-users", "users.yaml"));
 
         assertThat(Pem.certificates(certificate).getFirst().toString())
-                .contains("*.murmur-nodes.default.svc.cluster.local", "murmur.default.svc", "cache.example.com");
+                .contains("*.murmur-nodes.default.svc.cluster.local", "murmur.default.svc", "cache.example.com")
+                .contains("DNSName: murmur-nodes.default.svc.cluster.local", "DNSName: localhost");
         assertThat(secret(objects, "murmur-user-app", "ca.crt")).isEqualTo(Files.readString(ca));
         SecuritySettings files =
                 new SecuritySettings(certificate, folder.resolve("tls.key"), ca, ca, users, false, false);
@@ -141,6 +142,9 @@ class ChartTest {
         String clients = " --set networkPolicy.clients[0].podSelector.matchLabels.app=shop";
 
         assertThat(helm("template murmur chart").output()).contains("each rendering would replace the credentials");
+        assertThat(helm("template murmur chart --set security.mode=off" + clients)
+                        .output())
+                .contains("each rendering would replace the HTTP token");
         assertThat(helm(template).output()).contains("whether the NetworkPolicy is new");
         assertThat(secrets(parse(helm(template + clients).orFail()))).isEmpty();
     }
