@@ -36,6 +36,16 @@ class TopTest {
     }
 
     @Test
+    void rejectsCacheWithoutKey() {
+        StringWriter err = new StringWriter();
+
+        int exitCode = Main.commandLine().setErr(new PrintWriter(err)).execute("top", "--cache", "sessions");
+
+        assertThat(exitCode).isNotZero();
+        assertThat(err.toString()).contains("--cache needs --key");
+    }
+
+    @Test
     void findsThePlantedProblemsAndShowsAKey(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
                 PlantedIncident incident = new PlantedIncident(cluster)) {
@@ -52,7 +62,7 @@ class TopTest {
                             "eval +default +report:daily",
                             "QUEUES AND LOCKS",
                             "40 +37 +3 +[0-9.]+ (s|min) +stream +billing +default +orders:new",
-                            "0 +[0-9.]+ (s|min) +lock +lock:invoice:42"),
+                            "0 +[0-9.]+ (s|min) +lock +murmur.locks +lock:invoice:42"),
                     Pattern.DOTALL);
 
             Await.until("the report has all problems", () -> {

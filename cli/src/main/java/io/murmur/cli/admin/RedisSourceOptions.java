@@ -35,10 +35,7 @@ final class RedisSourceOptions {
             description = "PEM file with a client certificate for Redis")
     private @Nullable Path certificate;
 
-    @Option(
-            names = "--source-tls-key",
-            paramLabel = "FILE",
-            description = "PEM file with that certificate's PKCS#8 key")
+    @Option(names = "--source-tls-key", paramLabel = "FILE", description = "PEM file with that certificate's key")
     private @Nullable Path key;
 
     @Option(names = "--sentinel-user", paramLabel = "NAME", description = "user name for the Sentinels")

@@ -1,13 +1,13 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.cli.common.LoginOptions;
 import io.murmur.node.config.Setting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.UnknownHostException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,9 @@ final class TokenOptions {
             names = "--token",
             paramLabel = "TOKEN",
             defaultValue = "${env:MURMUR_HTTP_TOKEN}",
-            description = "token that authorizes changes (default: MURMUR_HTTP_TOKEN, or the token in a local"
-                    + " node's data directory)")
+            description =
+                    "the node's HTTP token, or a user's token (default: MURMUR_HTTP_TOKEN, or the token in a local"
+                            + " node's data directory)")
     private @Nullable String token;
 
     @Option(names = "--token-file", paramLabel = "FILE", description = "file that contains the token")
@@ -74,7 +75,7 @@ final class TokenOptions {
 
     private static String read(Path file) throws IOException {
         try {
-            return Setting.token(Files.readString(file).strip());
+            return Setting.token(LoginOptions.readSecret(file).strip());
         } catch (NoSuchFileException e) {
             throw new IOException("the token file " + file + " does not exist" + REMEDY, e);
         } catch (AccessDeniedException e) {

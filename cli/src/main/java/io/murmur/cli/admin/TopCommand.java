@@ -76,6 +76,9 @@ public final class TopCommand extends Subcommand {
         if (!Key.isValidCache(cache)) {
             throw new ParameterException(command(), "invalid cache name '" + cache + "'");
         }
+        if (key == null && command().getParseResult().hasMatchedOption("--cache")) {
+            throw new ParameterException(command(), "--cache needs --key; the lists always cover all caches");
+        }
         JsonNode answer = key == null ? askAll() : node.get(KeyNames.href(cache, KeyNames.parse(key)));
         PrintWriter out = out();
         if (isJson) {

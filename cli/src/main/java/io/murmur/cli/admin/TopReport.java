@@ -117,6 +117,7 @@ record TopReport(JsonNode answers) {
                         text("waiters", "waiters"),
                         number("held", "heldMillis", TopReport::duration),
                         text("kind", "kind"),
+                        CACHE,
                         KEY,
                         new Column("holders", TopReport::holders)));
         return lines;

@@ -6,6 +6,8 @@ import io.murmur.transport.ReloadingSslContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -15,6 +17,8 @@ import picocli.CommandLine.Option;
  * environment, never from an argument, because other users of the machine can see arguments.
  */
 public final class LoginOptions {
+
+    private static final Map<Path, String> PIPE_CONTENTS = new HashMap<>();
 
     @Option(
             names = "--tls-trust",
@@ -26,7 +30,7 @@ public final class LoginOptions {
     @Option(names = "--tls-cert", paramLabel = "FILE", description = "PEM file with a client certificate")
     private @Nullable Path certificate;
 
-    @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM file with the client certificate's PKCS#8 key")
+    @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM file with the client certificate's key")
     private @Nullable Path key;
 
     @Option(
@@ -97,10 +101,26 @@ public final class LoginOptions {
         return new WireCredentials.Password(user, password);
     }
 
+    /**
+     * Reads a password or token file. Commands do so for each request, so the content of a pipe, which can be read only
+     * once, is kept.
+     */
+    public static synchronized String readSecret(Path file) throws IOException {
+        String content = PIPE_CONTENTS.get(file);
+        if (content == null) {
+            boolean isPipe = !Files.isRegularFile(file);
+            content = Files.readString(file);
+            if (isPipe) {
+                PIPE_CONTENTS.put(file, content);
+            }
+        }
+        return content;
+    }
+
     /** Reads the first line of a password or token file. */
     public static String firstLine(Path file) throws IOException {
         try {
-            return Files.readString(file).lines().findFirst().orElse("");
+            return readSecret(file).lines().findFirst().orElse("");
         } catch (IOException e) {
             throw new IOException(file + " cannot be read: " + e, e);
         }

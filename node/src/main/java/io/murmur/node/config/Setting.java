@@ -150,7 +150,10 @@ public enum Setting {
             "false",
             "whether clients of the cluster and Redis ports must present a certificate from a CA in 'tls.trust',"
                     + " in addition to their credentials"),
-    USERS("users", "", "YAML file with the users and their permissions per cache; './murmur user' creates entries"),
+    USERS(
+            "users",
+            "",
+            "YAML file with the users and their permissions on caches, keys and channels; './murmur user' creates entries"),
     AUDIT_LOG(
             "audit.log",
             "",
