@@ -4,13 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.security.spec.KeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /**
  * The hash of a password or token, as stored in the users file. Passwords use salted PBKDF2 (RFC 8018) to resist
@@ -59,7 +56,7 @@ public sealed interface SecretHash {
         public static OfPassword create(String password, int iterations) {
             byte[] salt = new byte[SALT_BYTES];
             new SecureRandom().nextBytes(salt);
-            return new OfPassword(iterations, salt, derive(password, salt, iterations, HASH_BYTES));
+            return new OfPassword(iterations, salt, Pbkdf2.derive(password, salt, iterations));
         }
 
         /**
@@ -93,18 +90,7 @@ public sealed interface SecretHash {
 
         /** Returns whether the password matches this hash. Deliberately slow. */
         boolean matches(String password) {
-            return MessageDigest.isEqual(hash, derive(password, salt, iterations, hash.length));
-        }
-
-        private static byte[] derive(String password, byte[] salt, int iterations, int bytes) {
-            KeySpec key = new PBEKeySpec(password.toCharArray(), salt, iterations, bytes * 8);
-            try {
-                return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                        .generateSecret(key)
-                        .getEncoded();
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("this JDK does not support PBKDF2WithHmacSHA256", e);
-            }
+            return MessageDigest.isEqual(hash, Pbkdf2.derive(password, salt, iterations));
         }
 
         @Override
