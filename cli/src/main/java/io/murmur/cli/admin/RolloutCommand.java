@@ -36,6 +36,12 @@ public final class RolloutCommand extends Subcommand {
     /** The time that a new container gets to start joining the ring. */
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
 
+    /**
+     * The time that clients get to resolve, connect and log in to a restarted node before the next one stops. A client that
+     * is still connecting may not refresh its slot map, and would miss the next node's shutdown.
+     */
+    private static final Duration MIN_READY_TIME = Duration.ofSeconds(30);
+
     @Mixin
     private AdminHttpClient nodes = new AdminHttpClient();
 
@@ -142,6 +148,9 @@ public final class RolloutCommand extends Subcommand {
                 }
             }
         }
+        if (stopProblem == null && isRecentlyReady(pod, Instant.now())) {
+            stopProblem = "clients may still be connecting to it";
+        }
         return new Pod(name, pod.at("/metadata/uid").asText(), phase, isOutdated, isNew, view, stopProblem);
     }
 
@@ -154,6 +163,15 @@ public final class RolloutCommand extends Subcommand {
                 .at("/readinessProbe/httpGet/scheme")
                 .asText()
                 .equals("HTTP");
+    }
+
+    /** Returns whether a pod has become ready within the last {@link #MIN_READY_TIME}. */
+    static boolean isRecentlyReady(JsonNode pod, Instant now) {
+        JsonNode ready = find(pod.at("/status/conditions"), "type", "Ready");
+        JsonNode since = ready.path("lastTransitionTime");
+        return ready.path("status").asText().equals("True")
+                && since.isTextual()
+                && Instant.parse(since.asText()).plus(MIN_READY_TIME).isAfter(now);
     }
 
     private static Phase phase(JsonNode pod, JsonNode container) {

@@ -6,6 +6,7 @@ import static io.murmur.cli.admin.RolloutPlan.Phase.TERMINATING;
 import static io.murmur.cli.admin.RolloutPlan.Phase.UNREADY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.admin.RolloutPlan.Decommission;
@@ -17,6 +18,7 @@ import io.murmur.cli.admin.RolloutPlan.Scale;
 import io.murmur.cli.admin.RolloutPlan.Wait;
 import io.murmur.cli.admin.RolloutPlan.Zone;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +63,17 @@ class RolloutPlanTest {
         assertThat(next()).isEqualTo(new Wait("c-0 is not safe to stop: no quorum"));
         allowsDowntime = true;
         assertThat(next()).isEqualTo(new Restart("b-0", "uid"));
+    }
+
+    @Test
+    void givesClientsThirtySecondsToConnectToARestartedPod() throws IOException {
+        Instant ready = Instant.parse("2026-01-01T00:00:00Z");
+        JsonNode pod = AdminHttpClient.JSON.readTree("""
+                {"status": {"conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": "%s"}]}}
+                """.formatted(ready));
+
+        assertThat(RolloutCommand.isRecentlyReady(pod, ready.plusSeconds(29))).isTrue();
+        assertThat(RolloutCommand.isRecentlyReady(pod, ready.plusSeconds(30))).isFalse();
     }
 
     @Test
