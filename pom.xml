@@ -51,6 +51,7 @@
     <module>redis/lua</module>
     <module>redis/server</module>
     <module>client-java</module>
+    <module>engine/inspect</module>
     <module>node</module>
     <module>migration</module>
     <module>cli</module>
@@ -304,6 +305,11 @@
       <dependency>
         <groupId>io.murmur</groupId>
         <artifactId>murmur-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.murmur</groupId>
+        <artifactId>murmur-inspect</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

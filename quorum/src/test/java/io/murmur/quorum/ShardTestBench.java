@@ -14,7 +14,7 @@ import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
-import io.murmur.cluster.timing.RequestTimer;
+import io.murmur.cluster.timing.WaitTotals;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
@@ -265,7 +265,7 @@ public class ShardTestBench {
     private final ManualShardTime time = new ManualShardTime();
     private final Clock clock = time.clock(0);
     private long lastRequestId;
-    private RequestTimer timer = new RequestTimer(0);
+    private WaitTotals timer = new WaitTotals(0);
 
     /** Creates a fixture with three replicas in one region. */
     public ShardTestBench() {
@@ -392,7 +392,7 @@ public class ShardTestBench {
 
     /** Starts a request with a new {@link #timer}, without ending the event-loop iteration. */
     public void coordinate(ClientRequest request) {
-        timer = new RequestTimer(nanos());
+        timer = new WaitTotals(nanos());
         shard.coordinate(request, nanos(), Requester.unknown(timer), replies::add);
     }
 
@@ -517,7 +517,7 @@ public class ShardTestBench {
     }
 
     /** Returns the timer of the last submitted request. */
-    public RequestTimer timer() {
+    public WaitTotals timer() {
         return timer;
     }
 

@@ -1,7 +1,6 @@
 package io.murmur.node.net;
 
 import io.murmur.cluster.Requester;
-import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.PagedStringReplies;
@@ -12,6 +11,7 @@ import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.SlowRequest;
 import io.murmur.security.User;

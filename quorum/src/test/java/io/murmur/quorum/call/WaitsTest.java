@@ -15,9 +15,9 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
-import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.cluster.timing.WaitTotals;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -44,13 +44,13 @@ class WaitsTest {
         bench.advance(Duration.ofMillis(millis));
     }
 
-    private static String parts(RequestTimer timer) {
+    private static String parts(WaitTotals timer) {
         RequestTimes times = timer.times(Long.MAX_VALUE);
         return "queue " + times.queueNanos() / 1_000_000 + ", conflict " + times.conflictNanos() / 1_000_000 + ", disk "
                 + times.diskNanos() / 1_000_000 + ", replica " + times.replicaNanos() / 1_000_000;
     }
 
-    private RequestTimer increment() {
+    private WaitTotals increment() {
         bench.submit(
                 new ClientRequest.AtomicUpdate(1, 1, bench.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0)));
         return bench.timer();
@@ -140,7 +140,7 @@ class WaitsTest {
 
     @Test
     void preemptedPaxosRoundAndItsRetryCountAsConflict() {
-        RequestTimer timer = increment();
+        WaitTotals timer = increment();
         advance(5);
         PeerReply rejection = new PeerReply.BallotRejected(
                 bench.lastTo(SECOND, PeerRequest.Prepare.class).id(), 1, version(WALL_MILLIS + 100, THIRD));
@@ -157,11 +157,11 @@ class WaitsTest {
 
     @Test
     void operationsBehindEarlierOneAreQueuedAndThenShareTheirRound() {
-        RequestTimer first = increment();
+        WaitTotals first = increment();
         bench.respond(SECOND, null);
         advance(1);
-        RequestTimer second = increment();
-        RequestTimer third = increment();
+        WaitTotals second = increment();
+        WaitTotals third = increment();
         advance(30);
         accept();
 
@@ -185,7 +185,7 @@ class WaitsTest {
         bench = new ShardTestBench(
                 Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, Limits.DEFAULT, 16, 1 << 20));
         bench.get(Consistency.QUORUM);
-        RequestTimer timer = new RequestTimer(bench.nanos());
+        WaitTotals timer = new WaitTotals(bench.nanos());
         Requester redisClient = new Requester() {
             @Override
             public boolean isClientWaiting() {
@@ -212,7 +212,7 @@ class WaitsTest {
 
     @Test
     void scanWaitsForLocalReplicaAndThenForOthers() {
-        RequestTimer timer = new RequestTimer(bench.nanos());
+        WaitTotals timer = new WaitTotals(bench.nanos());
         bench.shard.keys(
                 new KeysCall(
                         "cache",

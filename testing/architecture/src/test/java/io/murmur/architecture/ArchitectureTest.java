@@ -213,8 +213,10 @@ class ArchitectureTest {
     }
 
     @Test
-    void jlineIsUsedInTheShellOnly() {
-        only("org.jline..", "io.murmur.cli.shell..").check(MURMUR);
+    void onlyInteractiveCommandsUseJline() {
+        only("org.jline..", "io.murmur.cli.shell..")
+                .check(MURMUR.that(not(JavaClass.Predicates.simpleName("TopCommand")
+                        .or(JavaClass.Predicates.simpleName("TopReport")))));
     }
 
     @Test
@@ -266,6 +268,7 @@ class ArchitectureTest {
         noClasses()
                 .that(not(resideInAnyPackage(
                                 "io.murmur.node..",
+                                "io.murmur.inspect..",
                                 "io.murmur.cli..",
                                 "io.murmur.security..",
                                 "io.murmur.benchmarks.."))

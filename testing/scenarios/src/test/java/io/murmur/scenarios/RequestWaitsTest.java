@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.TransactionFunction;
-import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.cluster.timing.RequestTimes;
+import io.murmur.cluster.timing.WaitTotals;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.engine.Engine;
 import io.murmur.model.Consistency;
@@ -50,7 +50,7 @@ class RequestWaitsTest {
             cluster.world.runInProcess(FIRST, running -> {
                 MurmurProcess process = (MurmurProcess) running;
                 long startNanos = process.monotonicNanos();
-                RequestTimer timer = new RequestTimer(startNanos);
+                WaitTotals timer = new WaitTotals(startNanos);
                 start.run(process, timer, () -> {
                     elapsedNanos = process.monotonicNanos() - startNanos;
                     RequestTimes all = timer.times(Long.MAX_VALUE);
@@ -73,7 +73,7 @@ class RequestWaitsTest {
     }
 
     private interface Start {
-        void run(MurmurProcess process, RequestTimer timer, Runnable onEnd);
+        void run(MurmurProcess process, WaitTotals timer, Runnable onEnd);
     }
 
     private Timed transact(TransactionFunction<List<Integer>> function) {

@@ -2,6 +2,7 @@ package io.murmur.node.http.endpoints;
 
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
+import io.murmur.inspect.ClusterInspector;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
@@ -13,7 +14,6 @@ import io.murmur.node.control.LoadMeter;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.HttpStatusException;
-import io.murmur.node.inspect.ClusterInspector;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
 import io.murmur.redis.monitor.SlowLog;

@@ -1,9 +1,9 @@
 package io.murmur.redis.server;
 
 import io.murmur.cluster.Requester;
-import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
+import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;

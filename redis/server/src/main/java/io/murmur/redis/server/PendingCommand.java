@@ -1,7 +1,7 @@
 package io.murmur.redis.server;
 
-import io.murmur.cluster.timing.RequestTimer;
 import io.murmur.cluster.timing.RequestTimes;
+import io.murmur.redis.monitor.RequestTimer;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
@@ -110,7 +110,7 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
     /** Returns the times since the command's start, including the waits of its batch. Call it once, at the end. */
     RequestTimes finish(long elapsedNanos) {
         if (sharedTimer != null) {
-            addAll(sharedTimer);
+            addAll(sharedTimer.times(Long.MAX_VALUE));
         }
         return times(elapsedNanos);
     }

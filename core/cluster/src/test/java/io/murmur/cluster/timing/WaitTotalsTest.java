@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class RequestTimerTest {
+class WaitTotalsTest {
 
     private static final long MILLI = 1_000_000;
 
     /** The monotonic clock wraps around during the request. */
     private static final long START = Long.MAX_VALUE - 25 * MILLI;
 
-    private final RequestTimer timer = new RequestTimer(START);
+    private final WaitTotals timer = new WaitTotals(START);
 
     private void add(WaitCause cause, long fromMillis, long toMillis) {
         timer.addWait(cause, START + fromMillis * MILLI, START + toMillis * MILLI);

@@ -1,4 +1,4 @@
-package io.murmur.node.inspect;
+package io.murmur.inspect;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

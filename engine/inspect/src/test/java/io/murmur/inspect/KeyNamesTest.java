@@ -1,4 +1,4 @@
-package io.murmur.node.inspect;
+package io.murmur.inspect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

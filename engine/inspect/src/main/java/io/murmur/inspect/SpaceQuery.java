@@ -1,4 +1,4 @@
-package io.murmur.node.inspect;
+package io.murmur.inspect;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

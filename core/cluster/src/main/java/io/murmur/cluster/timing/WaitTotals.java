@@ -6,14 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds up the waits of one request. Where waits overlap, as those for the keys of a batch do, each moment counts once,
- * for the wait that ends first. Thread-safe.
- *
- * <p>The objects that represent requests in flight extend this class, which saves an allocation for each request.
+ * for the wait that ends first. Not thread-safe.
  */
-public class RequestTimer implements WaitRecorder {
-
-    /** Shorter waits are ignored, which spares synchronous steps the lock. */
-    private static final long MIN_WAIT_NANOS = 10_000;
+public class WaitTotals implements WaitRecorder {
 
     private long recordedUntilNanos;
     private long queueNanos;
@@ -23,19 +18,13 @@ public class RequestTimer implements WaitRecorder {
     private long blockedNanos;
     private @Nullable Supplier<Trace> slowest;
 
-    /** Creates the timer of a request that starts at this time on the monotonic clock. */
-    public RequestTimer(long startNanos) {
+    /** Creates the totals of a request that starts at this time on the monotonic clock. */
+    public WaitTotals(long startNanos) {
         this.recordedUntilNanos = startNanos;
     }
 
     @Override
-    public final void addWait(WaitCause cause, long fromNanos, long toNanos) {
-        if (toNanos - fromNanos >= MIN_WAIT_NANOS) {
-            add(cause, fromNanos, toNanos);
-        }
-    }
-
-    private synchronized void add(WaitCause cause, long fromNanos, long toNanos) {
+    public void addWait(WaitCause cause, long fromNanos, long toNanos) {
         long nanos = Math.min(toNanos - fromNanos, toNanos - recordedUntilNanos);
         if (nanos <= 0) {
             return;
@@ -51,23 +40,20 @@ public class RequestTimer implements WaitRecorder {
     }
 
     @Override
-    public final synchronized void addTrace(Supplier<Trace> trace) {
+    public void addTrace(Supplier<Trace> trace) {
         if (slowest == null || trace.get().micros() > slowest.get().micros()) {
             slowest = trace;
         }
     }
 
     /** Adds the waits of an operation that this request has shared with others, and during which it recorded none. */
-    public final void addAll(RequestTimer shared) {
-        RequestTimes times = shared.times(Long.MAX_VALUE);
-        synchronized (this) {
-            queueNanos += times.queueNanos();
-            conflictNanos += times.conflictNanos();
-            diskNanos += times.diskNanos();
-            replicaNanos += times.replicaNanos();
-        }
-        if (times.slowest() != null) {
-            addTrace(times.slowest());
+    public void addAll(RequestTimes shared) {
+        queueNanos += shared.queueNanos();
+        conflictNanos += shared.conflictNanos();
+        diskNanos += shared.diskNanos();
+        replicaNanos += shared.replicaNanos();
+        if (shared.slowest() != null) {
+            addTrace(shared.slowest());
         }
     }
 
@@ -77,7 +63,7 @@ public class RequestTimer implements WaitRecorder {
      *
      * @param elapsedNanos the time from the start to the end, including any time for which the request was blocked
      */
-    public final synchronized RequestTimes times(long elapsedNanos) {
+    public RequestTimes times(long elapsedNanos) {
         long total = Math.max(0, elapsedNanos - blockedNanos);
         long queue = Math.min(queueNanos, total);
         long conflict = Math.min(conflictNanos, total - queue);
