@@ -165,7 +165,7 @@ class LargeCollectionBackupTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void restoresToPointInTimeFromBackupAndArchivedPages() throws Exception {
         ChangeArchive archive = new BackupRepository(folder).changes("default");
         Map<Instant, List<String>> states = new LinkedHashMap<>();

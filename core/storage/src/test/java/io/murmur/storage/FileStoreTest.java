@@ -172,7 +172,7 @@ class FileStoreTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void recoversMillionRecordsAfterRestart() throws IOException {
         int records = 1_000_000;
         byte[] value = new byte[100];

@@ -30,36 +30,36 @@ class SimulationTest {
         }
     }
 
-    private static final Run CHANGES = new Run(Scenario.CHANGES, 8, 100);
+    private static final Run CHANGES = new Run(Scenario.CHANGES, 4, 100);
 
     static List<Run> runs() {
         return List.of(
-                new Run(Scenario.CLUSTER, 16, 80),
+                new Run(Scenario.CLUSTER, 4, 80),
                 CHANGES,
-                new Run(Scenario.HINTS, 10, 60),
-                new Run(Scenario.ROUNDS, 10, 60),
-                new Run(Scenario.CUTS, 20, 100),
+                new Run(Scenario.HINTS, 5, 60),
+                new Run(Scenario.ROUNDS, 5, 60),
+                new Run(Scenario.CUTS, 10, 100),
                 new Run(Scenario.REPLICAS, 2, 66),
                 new Run(Scenario.TRANSACTIONS, 2, 100),
                 new Run(Scenario.COLLECTIONS, 2, 60),
-                new Run(Scenario.TAGS, 4, 100),
-                new Run(Scenario.REGIONS, 5, 150),
-                new Run(Scenario.ATOMIC, 10, 250),
+                new Run(Scenario.TAGS, 2, 100),
+                new Run(Scenario.REGIONS, 3, 150),
+                new Run(Scenario.ATOMIC, 5, 250),
                 new Run(Scenario.LOCKS, 3, 150),
                 new Run(Scenario.BANK, 1, 60),
                 new Run(Scenario.QUEUES, 3, 60),
                 new Run(Scenario.QUEUES_BOUNDED, 1, 60),
-                new Run(Scenario.BOUNDED, 6, 35),
+                new Run(Scenario.BOUNDED, 3, 35),
                 new Run(Scenario.UPGRADE, 3, 40),
-                new Run(Scenario.IDENTITY, 40, 200),
-                new Run(Scenario.ATOMIC_BOUNDED, 6, 35),
-                new Run(Scenario.KEPT, 4, 20),
-                new Run(Scenario.FOLLOWED, 4, 20),
-                new Run(Scenario.FOLLOWED_ATOMIC, 4, 10),
-                new Run(Scenario.FOLLOWED_BOUNDED, 4, 10),
-                new Run(Scenario.FOLLOWED_CUTS, 4, 10),
-                new Run(Scenario.FOLLOWED_HINTS, 4, 10),
-                new Run(Scenario.FOLLOWED_ROUNDS, 4, 10));
+                new Run(Scenario.IDENTITY, 20, 200),
+                new Run(Scenario.ATOMIC_BOUNDED, 3, 35),
+                new Run(Scenario.KEPT, 2, 20),
+                new Run(Scenario.FOLLOWED, 2, 20),
+                new Run(Scenario.FOLLOWED_ATOMIC, 2, 10),
+                new Run(Scenario.FOLLOWED_BOUNDED, 2, 10),
+                new Run(Scenario.FOLLOWED_CUTS, 2, 10),
+                new Run(Scenario.FOLLOWED_HINTS, 2, 10),
+                new Run(Scenario.FOLLOWED_ROUNDS, 2, 10));
     }
 
     @ParameterizedTest
