@@ -15,6 +15,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.security.SecretHash;
 import io.murmur.security.User;
 import java.util.Arrays;
 import java.util.List;
@@ -123,7 +124,9 @@ final class CommandResolver {
         }
         MasterSlots.Assignment masters =
                 server.host().masterSlots().getIfComputed(session.cache().replicas());
-        return masters == null ? null : routing.redirectIfMapIsStale(key, masters, System::nanoTime);
+        User user = session.user();
+        boolean hasPassword = user != null && user.secret() instanceof SecretHash.OfPassword;
+        return masters == null ? null : routing.redirectIfMapIsStale(key, masters, hasPassword, System::nanoTime);
     }
 
     /** Resolves a command issued by a script; see {@link ClientSession.Connection#resolve}. */

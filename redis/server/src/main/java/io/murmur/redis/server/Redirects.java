@@ -40,6 +40,12 @@ public final class Redirects {
     private static final long STALE_MAP_NANOS = 3_000_000_000L;
 
     /**
+     * Replaces {@link #STALE_MAP_NANOS} for a user with a password. The new master has probably just restarted, and must
+     * hash the passwords of all users first. A command that followed the redirect would wait for that, and time out.
+     */
+    private static final long STALE_MAP_WITH_PASSWORD_NANOS = 30_000_000_000L;
+
+    /**
      * How long further commands on a redirected slot are redirected too. The client may have sent them already, and
      * they would overtake the redirected command if they ran here.
      */
@@ -200,9 +206,12 @@ public final class Redirects {
         /**
          * Returns a {@code MOVED} error if the client has sent keys of other masters for {@link #STALE_MAP_NANOS} while
          * the slot map was unchanged, or else null.
+         *
+         * @param hasPassword whether the client's user has a password rather than a token
          */
         @Nullable
-        String redirectIfMapIsStale(byte[] key, MasterSlots.Assignment masters, LongSupplier nanoTime) {
+        String redirectIfMapIsStale(
+                byte[] key, MasterSlots.Assignment masters, boolean hasPassword, LongSupplier nanoTime) {
             int slot = Slots.of(key);
             if (masters.localSlots().get(slot)) {
                 if (contradictedMap != null && ++keysSinceMisrouted == KEYS_OF_CURRENT_MAP) {
@@ -217,7 +226,7 @@ public final class Redirects {
                     contradictedMap = masters;
                     misroutedSinceNanos = nowNanos;
                 }
-                if (nowNanos - misroutedSinceNanos < STALE_MAP_NANOS) {
+                if (nowNanos - misroutedSinceNanos < (hasPassword ? STALE_MAP_WITH_PASSWORD_NANOS : STALE_MAP_NANOS)) {
                     return null;
                 }
                 contradictedMap = null;

@@ -21,6 +21,7 @@ class RedirectsTest {
 
     private final Redirects redirects = new Redirects();
     private Redirects.ClientRouting routing = redirects.new ClientRouting(false, false);
+    private boolean hasPassword;
 
     static Redirects.Targets targets(String host) {
         return new Redirects.Targets(
@@ -155,7 +156,7 @@ class RedirectsTest {
                 .filter(each -> map.localSlots().get(Slots.of(each)) == isLocal)
                 .findFirst()
                 .orElseThrow();
-        return routing.redirectIfMapIsStale(key, map, () -> seconds * 1_000_000_000L);
+        return routing.redirectIfMapIsStale(key, map, hasPassword, () -> seconds * 1_000_000_000L);
     }
 
     @Test
@@ -178,6 +179,16 @@ class RedirectsTest {
 
         assertThat(sendAt(3, map, true)).isNull();
         assertThat(sendAt(3, map, false)).isNotNull().isEqualTo(moved);
+    }
+
+    @Test
+    void givesANewMasterTimeToCheckPasswords() {
+        hasPassword = true;
+        MasterSlots.Assignment map = currentMap();
+
+        assertThat(sendAt(0, map, false)).isNull();
+        assertThat(sendAt(29, map, false)).isNull();
+        assertThat(sendAt(30, map, false)).startsWith("MOVED ");
     }
 
     /** The client may have noticed a failure before this node, and must not be sent to the failed node. */
