@@ -1,6 +1,8 @@
 package io.murmur.quorum.replica;
 
+import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
@@ -82,6 +84,9 @@ final class KeyLocks {
         private final Version priority;
         private final List<Entry> entries = new ArrayList<>();
 
+        /** The contention at each lock that it holds. A renewal must not visit all locks of a large transaction. */
+        private final Multiset<Contention> held = EnumMultiset.create(Contention.class);
+
         /** Changes when the attempt is transferred. */
         private Attempt coordinator;
 
@@ -92,6 +97,17 @@ final class KeyLocks {
             this.id = first.owner();
             this.coordinator = new Attempt(node, first.id());
             this.priority = first.priority();
+        }
+
+        Contention contention() {
+            if (held.contains(Contention.WOUNDED)) {
+                return Contention.WOUNDED;
+            }
+            return held.contains(Contention.BLOCKING) ? Contention.BLOCKING : Contention.NONE;
+        }
+
+        boolean isWaiting() {
+            return heldOrAwaited > held.size();
         }
 
         boolean waitsOnlyFor(Owner holder) {
@@ -108,8 +124,30 @@ final class KeyLocks {
         /** The highest ballot that a transaction has used here. */
         private Version highest = Version.ZERO;
 
+        /** The attempt in whose {@link Owner#held} this lock is counted as {@link #contention}. */
+        private @Nullable Owner holder;
+
+        private Contention contention = Contention.NONE;
+
         Lock(Key key) {
             this.key = key;
+        }
+
+        /** Updates {@link Owner#held}. Call it after each change of the queue. */
+        void onQueueChanged() {
+            if (holder != null) {
+                holder.held.remove(contention);
+            }
+            holder = queue.isEmpty() ? null : queue.getFirst().owner;
+            if (holder != null) {
+                if (queue.size() == 1) {
+                    contention = Contention.NONE;
+                } else {
+                    boolean isWounded = Iterables.any(queue, queue.getFirst()::isYoungerThan);
+                    contention = isWounded ? Contention.WOUNDED : Contention.BLOCKING;
+                }
+                holder.held.add(contention);
+            }
         }
 
         @Nullable
@@ -122,7 +160,7 @@ final class KeyLocks {
         }
 
         boolean isHeldBy(Owner owner) {
-            return !queue.isEmpty() && owner.equals(queue.getFirst().owner);
+            return owner.equals(holder);
         }
 
         boolean hasWaitingWrite() {
@@ -252,6 +290,7 @@ final class KeyLocks {
             lock.queue.remove(1);
         }
         lock.queue.add(entry);
+        lock.onQueueChanged();
     }
 
     private static @Nullable Version priorityOf(PeerRequest request) {
@@ -267,6 +306,7 @@ final class KeyLocks {
         Entry first = queue.isEmpty() ? null : queue.getFirst();
         if (first != null && first.owner == null && (first.isYoungerThan(entry) || entry.isReservationOf(first.from))) {
             queue.set(0, entry);
+            entry.lock.onQueueChanged();
             return;
         }
         int position = Math.min(1, queue.size());
@@ -274,6 +314,7 @@ final class KeyLocks {
             position++;
         }
         queue.add(position, entry);
+        entry.lock.onQueueChanged();
         if (first != null && first.owner != null && first.isYoungerThan(entry)) {
             report(first.owner.coordinator.node(), first.owner.coordinator.id(), Contention.WOUNDED);
         }
@@ -433,8 +474,8 @@ final class KeyLocks {
                 owner.idleSweeps = 0;
                 owner.coordinator = new Attempt(from, message.id());
             }
-            report(from, message.id(), owner == null ? Contention.NONE : contentionOf(owner));
-            if (owner != null && Iterables.any(owner.entries, entry -> entry.lock.queue.indexOf(entry) > 0)) {
+            report(from, message.id(), owner == null ? Contention.NONE : owner.contention());
+            if (owner != null && owner.isWaiting()) {
                 report(from, message.id(), Contention.QUEUED);
             }
             return;
@@ -459,19 +500,6 @@ final class KeyLocks {
         }
     }
 
-    private static Contention contentionOf(Owner owner) {
-        Contention contention = Contention.NONE;
-        for (Entry held : owner.entries) {
-            if (held.lock.queue.size() > 1 && held.lock.isHeldBy(held)) {
-                if (held.lock.queue.stream().anyMatch(held::isYoungerThan)) {
-                    return Contention.WOUNDED;
-                }
-                contention = Contention.BLOCKING;
-            }
-        }
-        return contention;
-    }
-
     private void report(NodeId coordinator, long callId, Contention contention) {
         long epoch = environment.ring().current().epoch();
         environment.network().send(coordinator, new TransactionMessage.Replies(callId, epoch, List.of(), contention));
@@ -491,6 +519,8 @@ final class KeyLocks {
         }
         if (wasHolder) {
             passOn(lock);
+        } else {
+            lock.onQueueChanged();
         }
     }
 
@@ -500,6 +530,7 @@ final class KeyLocks {
         while (!lock.queue.isEmpty() && !takesLock(lock.queue.getFirst())) {
             ready.add(lock.queue.removeFirst());
         }
+        lock.onQueueChanged();
         Entry holder = lock.queue.isEmpty() ? null : lock.queue.getFirst();
         if (holder == null) {
             locks.remove(lock.key);
@@ -538,6 +569,7 @@ final class KeyLocks {
                 .sorted(Comparator.comparingLong(entry -> entry.arrival))
                 .toList();
         holder.lock.queue.subList(1, holder.lock.queue.size()).removeIf(isOfNode);
+        holder.lock.onQueueChanged();
         ofNode.forEach(entry -> serveReserved(holder, entry));
         rejectPreemptedProposals(holder.lock);
     }
@@ -548,6 +580,7 @@ final class KeyLocks {
                 .filter(entry -> entry.request instanceof PeerRequest.Accept && !mustWait(lock, entry.request))
                 .toList();
         lock.queue.removeAll(preempted);
+        lock.onQueueChanged();
         preempted.forEach(entry -> server.serve(
                 entry.from, entry.request, now(), answer -> entry.reply.accept(asQueued(entry.request, answer))));
     }
