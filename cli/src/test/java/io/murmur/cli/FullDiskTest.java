@@ -123,7 +123,8 @@ class FullDiskTest {
                 }
                 readAll(cluster, "after-");
                 for (int node = 0; node < NODES; node++) {
-                    assertThat(cluster.isReady(node)).isTrue();
+                    // The other nodes learn of the free space through gossip.
+                    cluster.awaitReady(node);
                 }
             }
         } finally {
