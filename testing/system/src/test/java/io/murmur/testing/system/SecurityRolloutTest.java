@@ -270,6 +270,8 @@ class SecurityRolloutTest {
     }
 
     private void roll(String mode, boolean usesTls, Application load) throws IOException, InterruptedException {
+        // Lettuce connects to a node with its first command for it, and fails that command if the node is down.
+        load.awaitProgress();
         for (int node = 0; node < NODES; node++) {
             cluster.process(node).destroy();
             cluster.process(node).waitFor();
