@@ -53,9 +53,14 @@ class CpuLimitTest {
         limits.forEach(CpuLimit::close);
     }
 
+    /**
+     * The nodes have no JVM archive, so loading and compiling the code of their first commands takes up to two seconds of
+     * CPU time. At this limit, that is as long as the default timeouts.
+     */
     @Test
     void noCommandFailsAtATenthOfACoreDuringRestartsAndPauses() throws Exception {
-        try (LocalCluster cluster = NodeProcesses.started(folder, NODES, "shards=2")) {
+        try (LocalCluster cluster =
+                NodeProcesses.started(folder, NODES, "shards=2", "timeouts.read=60s", "timeouts.write=60s")) {
             limit(cluster, 0.1);
             List<Future<Void>> clients = start(7, client -> () -> sendMixedCommands(cluster, client));
 
