@@ -1,5 +1,7 @@
 package io.murmur.cli;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -106,6 +108,10 @@ class FullDiskTest {
                 fill(2);
                 assertWritesRejected(cache, QUORUM);
                 readAll(cluster, "meanwhile-");
+                // Meanwhile the nodes may have deleted files, such as spare log segments.
+                for (int node = 0; node < NODES; node++) {
+                    fill(node);
+                }
                 for (int node = 0; node < NODES; node++) {
                     try (RespClient redis = new RespClient(cluster.respPort(node))) {
                         assertThat(redis.run("SET other value")).startsWith("(error) IOERR storage failed: ");
@@ -183,7 +189,7 @@ class FullDiskTest {
 
     private void fill(int node) {
         byte[] block = new byte[4_096];
-        try (OutputStream out = Files.newOutputStream(filler(node))) {
+        try (OutputStream out = Files.newOutputStream(filler(node), CREATE, APPEND)) {
             while (true) {
                 out.write(block);
             }
