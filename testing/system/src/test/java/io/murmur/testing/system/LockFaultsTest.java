@@ -22,9 +22,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,22 @@ class LockFaultsTest {
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
 
     private record Event(Kind kind, int name, long token, long fromNanos, long toNanos) {}
+
+    /** A number of events that must occur after the goal is created. */
+    private record Goal(String name, LongSupplier count, long initialCount, int required) {
+        Goal(String name, LongSupplier count, int required) {
+            this(name, count, count.getAsLong(), required);
+        }
+
+        boolean isReached() {
+            return count.getAsLong() - initialCount >= required;
+        }
+
+        @Override
+        public String toString() {
+            return name + ": " + (count.getAsLong() - initialCount) + " of " + required;
+        }
+    }
 
     @AfterEach
     void killWorkers() {
@@ -109,17 +126,20 @@ class LockFaultsTest {
 
     /** Waits until every worker has acquired locks and the semaphore, and the other kinds of lock were used. */
     private void awaitProgress(int acquisitions) {
-        List<BooleanSupplier> goals = new ArrayList<>();
+        List<Goal> goals = new ArrayList<>();
         for (Worker worker : workers) {
-            int locks = worker.count(Kind.LOCK) + acquisitions;
-            int permits = worker.count(Kind.SEMAPHORE);
-            goals.add(() -> worker.count(Kind.LOCK) >= locks && worker.count(Kind.SEMAPHORE) > permits);
+            String name = " of worker " + workers.indexOf(worker);
+            goals.add(new Goal(Kind.LOCK + name, () -> worker.count(Kind.LOCK), acquisitions));
+            goals.add(new Goal(Kind.SEMAPHORE + name, () -> worker.count(Kind.SEMAPHORE), 1));
         }
         for (Kind kind : List.of(Kind.ASYNC_LOCK, Kind.READ_LOCK, Kind.WRITE_LOCK, Kind.LIMITER_GRANT)) {
-            long before = count(kind);
-            goals.add(() -> count(kind) > before);
+            goals.add(new Goal(kind.name(), () -> count(kind), 1));
         }
-        await("all workers make progress", () -> goals.stream().allMatch(BooleanSupplier::getAsBoolean));
+        try {
+            await("all workers make progress", () -> goals.stream().allMatch(Goal::isReached));
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("too few events: " + goals, e);
+        }
     }
 
     /** Pauses the holder of the leader lock until another worker holds it, and expects the loss to be reported. */
