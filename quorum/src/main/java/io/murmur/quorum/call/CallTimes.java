@@ -136,12 +136,25 @@ public final class CallTimes {
         if (clientOrigin == null) {
             return reportedDeadlineNanos;
         }
-        long ageMillis = clock.wallMillis() - clientOrigin.version().wallMillis();
-        long reportedAgeMillis = (clock.monotonicNanos() - clientOrigin.sinceNanos()) / NANOS_PER_MILLI;
-        long transitMillis = ageMillis - reportedAgeMillis;
+        long transitMillis = transitMillis(clientOrigin);
         return transitMillis > hybridClock.maxSkewMillis()
                 ? reportedDeadlineNanos - transitMillis * NANOS_PER_MILLI
                 : reportedDeadlineNanos;
+    }
+
+    /**
+     * Estimates the time since a client sent this attempt of a write. The error is the skew of the client's clock.
+     *
+     * @param arrivedNanos the time at which this node read the request, on the monotonic clock
+     */
+    public long attemptAgeNanos(long arrivedNanos, IdempotencyKey clientOrigin) {
+        return clock.monotonicNanos() - arrivedNanos + Math.max(0, transitMillis(clientOrigin)) * NANOS_PER_MILLI;
+    }
+
+    /** Returns by how much a write's version is older than the age that its client reported. */
+    private long transitMillis(IdempotencyKey clientOrigin) {
+        long ageMillis = clock.wallMillis() - clientOrigin.version().wallMillis();
+        return ageMillis - (clock.monotonicNanos() - clientOrigin.sinceNanos()) / NANOS_PER_MILLI;
     }
 
     /**

@@ -56,6 +56,10 @@ import org.jspecify.annotations.Nullable;
  * report the second version and this write adopts it: a third version could overwrite values written by clients that
  * saw the second. For the same reason, a node does not restamp a write that it has held for long, as during a stall.
  *
+ * <p>An attempt that arrives late may have been completed through another node long ago. It is restamped only if the
+ * replies rule that out, although every replica that cannot reply may have stored the write. Otherwise it fails, and a
+ * client that is still waiting sends a new attempt.
+ *
  * <p>A retry misses a restamped cell that reached only replicas outside its quorum, and that cell can take effect after
  * the retry was acknowledged. Such a write is therefore restamped only after a quorum has replied, or when no quorum
  * can acknowledge its version. This makes the fault rare, but not impossible (decision 0024).
@@ -330,15 +334,23 @@ final class PendingWrite implements PendingOperation {
         return !isRetryable() || round.hasQuorumReplied() || round.isSupersededInEveryQuorum();
     }
 
-    /** Returns whether the client cannot have retried the write elsewhere yet. Clients wait longer for a clear. */
+    /** Returns whether the client cannot have retried the write elsewhere since this node started it. */
     private boolean mayRestamp(long nowNanos) {
-        if (!isRetryable()) {
-            return call.mayStart(context, nowNanos);
-        }
-        long windowNanos = RangeTombstone.isKey(trace.key())
+        return isRetryable()
+                ? nowNanos - trace.startedNanos() <= restampWindowNanos()
+                : call.mayStart(context, nowNanos);
+    }
+
+    /** Returns whether the client sent this attempt so long ago that it may have completed the write elsewhere. */
+    private boolean isLate() {
+        return isRetryable() && context.times().attemptAgeNanos(call.arrivedNanos(), origin) > restampWindowNanos();
+    }
+
+    /** Returns the minimum time between two attempts of the client, which waits longer for a clear. */
+    private long restampWindowNanos() {
+        return RangeTombstone.isKey(trace.key())
                 ? Math.min(trace.deadlineNanos() - trace.startedNanos(), MAX_CLEAR_DELAY_NANOS) / CLEAR_RESTAMP_DIVISOR
                 : CallTimes.MIN_CLIENT_RETRY_NANOS;
-        return nowNanos - trace.startedNanos() <= windowNanos;
     }
 
     private void restamp(Version higher, ReplicaPlan plan) {
@@ -622,16 +634,23 @@ final class PendingWrite implements PendingOperation {
         }
 
         /**
-         * Returns whether an earlier attempt of this write may have reached a quorum, counting the replicas that no
-         * longer know whether they stored it.
+         * Returns whether an earlier attempt of this write may have reached a quorum, counting the replicas that cannot
+         * say whether they stored it.
          */
         boolean mayHaveSucceeded() {
-            return historyUnknown != 0 && rule.isMetBy(responses.acknowledged() | historyUnknown, plan);
+            int unknown = possibleHolders();
+            return unknown != 0 && rule.isMetBy(responses.acknowledged() | unknown, plan);
         }
 
         /** Returns whether outstanding replies can still make {@link #mayHaveSucceeded} true. */
         boolean cannotRuleOutSuccess() {
-            return historyUnknown != 0 && rule.isMetBy(responses.possible() | historyUnknown, plan);
+            int unknown = possibleHolders();
+            return unknown != 0 && rule.isMetBy(responses.possible() | unknown, plan);
+        }
+
+        /** Returns the replicas without a history and, for a late attempt, those that are down or rejected it. */
+        private int possibleHolders() {
+            return isLate() ? historyUnknown | (plan.all() & ~responses.possible() & ~holders) : historyUnknown;
         }
 
         /** Returns whether a quorum has acknowledged the cell or reported a newer one. */

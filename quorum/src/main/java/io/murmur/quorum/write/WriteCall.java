@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A validated put or delete that has not been sent yet.
  *
+ * @param arrivedNanos the time at which this node read the request, on the monotonic clock
  * @param startedNanos the start of its timeout, on the monotonic clock
  * @param clientOrigin the identity of the write across retries, or null if the client supplied none
  */
@@ -27,6 +28,7 @@ record WriteCall(
         Key key,
         Consistency level,
         ReplicaPlan plan,
+        long arrivedNanos,
         long startedNanos,
         long deadlineNanos,
         Content content,

@@ -250,6 +250,7 @@ public final class WriteCoordinator {
                 key,
                 level,
                 plan,
+                sinceNanos,
                 startedNanos,
                 startedNanos + remainingNanos,
                 content,

@@ -225,6 +225,10 @@ class IdempotentRetryTest {
     }
 
     private void put(Version version, boolean isRetry, Consistency level) {
+        put(origin(version, isRetry), level);
+    }
+
+    private void put(IdempotencyKey origin, Consistency level) {
         bench.submit(new ClientRequest.Put(
                 ++lastId,
                 1,
@@ -235,7 +239,7 @@ class IdempotentRetryTest {
                 level,
                 false,
                 false,
-                origin(version, isRetry)));
+                origin));
     }
 
     @Test
@@ -321,6 +325,49 @@ class IdempotentRetryTest {
         bench.storage.catchUp();
 
         assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(version(NOW + 1, THIRD));
+    }
+
+    /** The second and the third node may have acknowledged an earlier attempt, before a later write replaced it. */
+    @Test
+    void doesNotRestampLateAttemptThatADownReplicaMayHaveStored() {
+        Cell newer = supersedeLocallyWhileThirdIsDown();
+        put(version(NOW, SECOND), false);
+
+        bench.acknowledge(SECOND);
+
+        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(bench.storage.held.get(KEY)).isEqualTo(newer);
+    }
+
+    @Test
+    void restampsLateAttemptThatNoQuorumCanHaveStored() {
+        Cell newer = supersedeLocallyWhileThirdIsDown();
+        put(version(NOW, SECOND), false);
+
+        bench.supersede(SECOND, newer.version());
+
+        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
+    }
+
+    @Test
+    void restampsRetryThatArrivesOnTimeWhileAReplicaIsDown() {
+        long startedNanos = bench.nanos();
+        Cell newer = supersedeLocallyWhileThirdIsDown();
+        put(new IdempotencyKey(version(NOW, SECOND), startedNanos, true), Consistency.QUORUM);
+
+        bench.acknowledge(SECOND);
+
+        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
+    }
+
+    /** Stores an older and a newer cell than one of {@code NOW}, waits 100 ms, and returns the newer cell. */
+    private Cell supersedeLocallyWhileThirdIsDown() {
+        Cell newer = cell(version(NOW + 1, THIRD));
+        write(cell(version(NOW - 1, THIRD)), null);
+        write(newer, null);
+        bench.dead.add(THIRD);
+        bench.advance(Duration.ofMillis(100));
+        return newer;
     }
 
     /** Only this node would store the restamped cell, so a retry through the other replicas would miss it. */

@@ -3126,6 +3126,14 @@ enum Mutant {
         }
     },
 
+    /** A coordinator restamps an attempt that arrives late, although a replica that is down may have stored the write. */
+    IGNORE_DELAY_OF_ATTEMPT("IsolatedCoordinatorTest#lateAttemptIsNotAppliedAgainWhileAReplicaIsDown") {
+        @Override
+        Clock mutateClock(Clock cluster, Clock system) {
+            return anHourBehindIn("attemptAgeNanos", cluster);
+        }
+    },
+
     /** Each retry of a write gets a new version, as if it were a first attempt. */
     RESTAMP_ON_EVERY_RETRY {
         @Override

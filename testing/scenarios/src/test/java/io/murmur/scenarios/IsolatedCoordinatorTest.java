@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Verifies that a coordinator that is cut off does not restamp a write that its client completes elsewhere. */
+/** Verifies that an isolated or late coordinator does not restamp a write that its client completes elsewhere. */
 class IsolatedCoordinatorTest {
 
     private static final NodeId FIRST = MEMBERS.get(0).id();
     private static final NodeId SECOND = MEMBERS.get(1).id();
     private static final NodeId ISOLATED = MEMBERS.get(2).id();
     private static final Key KEY = Key.of(ClusterScenario.CACHE.name(), "key");
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @Test
     void overwrittenValueDoesNotReturn() {
@@ -46,6 +46,12 @@ class IsolatedCoordinatorTest {
     @CsvSource({"NONE, latest", "IGNORE_WAIT_FOR_CLOCK_CHECK, overwritten"})
     void writeThatWaitedForTheClockCheckIsNotAppliedAgain(Mutant mutant, String expected) {
         assertThat(new Cluster(mutant).valueAfterClockCheck()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, latest", "IGNORE_DELAY_OF_ATTEMPT, overwritten"})
+    void lateAttemptIsNotAppliedAgainWhileAReplicaIsDown(Mutant mutant, String expected) {
+        assertThat(new Cluster(mutant).valueAfterLateAttempt()).isEqualTo(expected);
     }
 
     private static final class Cluster {
@@ -80,6 +86,30 @@ class IsolatedCoordinatorTest {
             return valueAfterRetry(heal);
         }
 
+        /**
+         * A write succeeds without the isolated node and is overwritten. Its first attempt reaches that node only after
+         * one of the two replicas that stored it has crashed.
+         */
+        String valueAfterLateAttempt() {
+            put(FIRST, "earlier", nodes.newOrigin(0));
+            nodes.world().run(Duration.ofMillis(100));
+            Runnable heal = nodes.world().cut(Set.of(FIRST), Set.of(ISOLATED));
+            IdempotencyKey origin = nodes.newOrigin(0);
+            put(FIRST, "overwritten", new IdempotencyKey(origin.version(), origin.sinceNanos(), true));
+            assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);
+            nodes.world().crash(FIRST);
+            put(SECOND, "latest", nodes.newOrigin(1));
+            assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);
+            nodes.world().run(Duration.ofSeconds(4));
+
+            // A request does not show how long it was in a socket buffer, so the write appears to start now.
+            put(ISOLATED, "overwritten", new IdempotencyKey(origin.version(), nodes.deadline(Duration.ZERO), false));
+            lastResult();
+            heal.run();
+            nodes.world().start(FIRST);
+            return valueAfterRepair();
+        }
+
         /** Retries a write past the isolated node, overwrites it, and returns the value after the cut has ended. */
         private String valueAfterRetry(Runnable heal) {
             IdempotencyKey origin = nodes.newOrigin(0);
@@ -91,8 +121,11 @@ class IsolatedCoordinatorTest {
             put(FIRST, "latest", nodes.newOrigin(0));
             assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);
             heal.run();
-            nodes.world().run(Duration.ofSeconds(10));
+            return valueAfterRepair();
+        }
 
+        private String valueAfterRepair() {
+            nodes.world().run(Duration.ofSeconds(10));
             ClientRequest get =
                     new ClientRequest.Get(++lastId, RING.epoch(), nodes.deadline(TIMEOUT), KEY, Consistency.ALL);
             nodes.send(FIRST, get);
