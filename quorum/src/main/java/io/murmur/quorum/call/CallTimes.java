@@ -143,7 +143,8 @@ public final class CallTimes {
     }
 
     /**
-     * Estimates the time since a client sent this attempt of a write. The error is the skew of the client's clock.
+     * Estimates the time since a client sent this attempt of a write. The estimate is too high if the client's clock is
+     * behind, and too low if the write's version is ahead of this node's clock.
      *
      * @param arrivedNanos the time at which this node read the request, on the monotonic clock
      */

@@ -56,9 +56,9 @@ import org.jspecify.annotations.Nullable;
  * report the second version and this write adopts it: a third version could overwrite values written by clients that
  * saw the second. For the same reason, a node does not restamp a write that it has held for long, as during a stall.
  *
- * <p>An attempt that arrives late may have been completed through another node long ago. It is restamped only if the
- * replies rule that out, although every replica that cannot reply may have stored the write. Otherwise it fails, and a
- * client that is still waiting sends a new attempt.
+ * <p>A late attempt may belong to a write that was completed through another node long ago, and a replica that cannot
+ * reply may have stored it. Unless the other replies rule that out, the attempt fails instead of being restamped. A client
+ * that is still waiting then sends a new attempt.
  *
  * <p>A retry misses a restamped cell that reached only replicas outside its quorum, and that cell can take effect after
  * the retry was acknowledged. Such a write is therefore restamped only after a quorum has replied, or when no quorum
@@ -326,7 +326,11 @@ final class PendingWrite implements PendingOperation {
      * already have succeeded on the outstanding replicas and been overwritten since.
      */
     private boolean canRestampEarly() {
-        return !origin.isRetry() && round.restamped() == null && !round.isAnyHistoryUnknown() && hasRepliesForRestamp();
+        return !origin.isRetry()
+                && !isLate()
+                && round.restamped() == null
+                && !round.isAnyHistoryUnknown()
+                && hasRepliesForRestamp();
     }
 
     /** Returns whether enough replicas have replied that a retry is unlikely to miss a restamped cell. */
@@ -648,9 +652,13 @@ final class PendingWrite implements PendingOperation {
             return unknown != 0 && rule.isMetBy(responses.possible() | unknown, plan);
         }
 
-        /** Returns the replicas without a history and, for a late attempt, those that are down or rejected it. */
+        /**
+         * Returns the replicas without a history and, for a late attempt, those that are down or rejected it. The latter
+         * are ignored if they meet the level alone, as at ONE: a client with a slow clock could then never succeed.
+         */
         private int possibleHolders() {
-            return isLate() ? historyUnknown | (plan.all() & ~responses.possible() & ~holders) : historyUnknown;
+            int silent = plan.all() & ~responses.possible() & ~holders;
+            return isLate() && !rule.isMetBy(silent, plan) ? historyUnknown | silent : historyUnknown;
         }
 
         /** Returns whether a quorum has acknowledged the cell or reported a newer one. */

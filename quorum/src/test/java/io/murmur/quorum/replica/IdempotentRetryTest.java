@@ -38,6 +38,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests, on replicas and coordinators, that a retried write or atomic operation takes effect at most once. */
 class IdempotentRetryTest {
@@ -358,6 +360,31 @@ class IdempotentRetryTest {
         bench.acknowledge(SECOND);
 
         assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
+    }
+
+    /** A client whose clock is behind sends only late attempts. */
+    @Test
+    void restampsLateAttemptAtLevelOneWhileAReplicaIsDown() {
+        Cell newer = supersedeLocallyWhileThirdIsDown();
+        put(version(NOW, SECOND), false, Consistency.ONE);
+
+        bench.supersede(SECOND, newer.version());
+
+        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
+    }
+
+    /** The client may have retried the write, and the outstanding replica may have completed it. */
+    @ParameterizedTest
+    @CsvSource({"0, 2", "25, 1"})
+    void restampsWithoutTheLastReplyOnlyIfTheAttemptIsNotLate(int transitMillis, int rounds) {
+        write(cell(version(NOW + 1, THIRD)), null);
+        bench.advance(Duration.ofMillis(transitMillis));
+        put(version(NOW, SECOND), false);
+        bench.acknowledge(SECOND);
+
+        bench.advance(Duration.ofMillis(35));
+
+        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(rounds);
     }
 
     /** Stores an older and a newer cell than one of {@code NOW}, waits 100 ms, and returns the newer cell. */
