@@ -254,7 +254,7 @@ public final class SsTable {
         ConcurrentNavigableMap<byte[], byte[]> tail = cellsForLookup().tailMap(tableKey, inclusive);
         SsTableKey.Decoder keys = new SsTableKey.Decoder();
         // Large cells are stored outside the B-tree nodes, so skipped entries need not be read.
-        return stats.largestCellBytes() > SsTableWriter.LARGE_CELL_BYTES
+        return hasMostlyLargeCells()
                 ? lazyEntries(
                         () -> tail.keySet().iterator(), key -> new LazyEntry(keys.keyOf(key), () -> loadCell(key)))
                 : lazyEntries(() -> tail.entrySet().iterator(), entry -> toEntry(keys, entry));
@@ -286,6 +286,12 @@ public final class SsTable {
             slot = Math.max(slot + 1, next.slot());
         }
         return false;
+    }
+
+    /** Returns whether a lookup for each loaded cell costs less than reading the cells of skipped entries too. */
+    private boolean hasMostlyLargeCells() {
+        long averageBytes = stats.fileBytes() / Math.max(1, stats.entries());
+        return Math.min(averageBytes, stats.largestCellBytes()) > SsTableWriter.LARGE_CELL_BYTES;
     }
 
     /**

@@ -30,6 +30,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mapdb.DBException;
 
@@ -113,6 +114,29 @@ class SsTableTest {
 
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10L * valueBytes);
             assertThat(found).isEqualTo(cell);
+            table.release();
+        }
+    }
+
+    /** A lookup costs several times as much as the next entry of an iterator. */
+    @ParameterizedTest
+    @CsvSource({"10, 1", "20000, 201"})
+    void scanLooksUpEachCellOnlyIfMostAreLarge(int valueBytes, long lookups, @TempDir Path folder) throws IOException {
+        int largestBytes = 20_000;
+        try (FileDisk disk = FileDisk.open(folder)) {
+            SsTableWriter writer =
+                    new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(200, 200L * valueBytes, largestBytes));
+            for (int number = 100; number < 300; number++) {
+                TypedValue value = TypedValue.string(new byte[number == 100 ? largestBytes : valueBytes]);
+                Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, value);
+                writer.add(new KeyedCell(Key.of("default", "{slot}" + number), cell));
+            }
+            SsTable table = writer.finish();
+
+            assertThat(new MergingIterator(List.of(table), SsTableKey.startOf(0), true))
+                    .toIterable()
+                    .hasSize(200);
+            assertThat(table.lookups()).isEqualTo(lookups);
             table.release();
         }
     }
