@@ -142,7 +142,7 @@ class DifferentialTest {
             Outcome murmur = servers.get(0).receive(step);
             Outcome redis = servers.get(1).receive(step);
             Outcome valkey = servers.get(2).receive(step);
-            if (hasReference(step)) {
+            if (hasReference(step) && !incrementsPagedNumber(step)) {
                 check(step, murmur, redis, valkey);
             }
             murmur.state().forEach((key, state) -> {
@@ -168,6 +168,16 @@ class DifferentialTest {
         boolean convertsWatchedKey = commands.getFirst().getFirst().equals("WATCH")
                 && commands.get(1).contains("TODENSE");
         return !convertsWatchedKey && !isWiderThanHemisphere(commands.getFirst());
+    }
+
+    /** Only tiny pages can hold a number: by default, a paged string is longer than any that Redis parses. */
+    private boolean incrementsPagedNumber(Step step) {
+        return Boolean.getBoolean(TINY_PAGES)
+                && step.commands().stream()
+                        .anyMatch(command -> Step.unwrap(command).getFirst().startsWith("INCR"))
+                && step.keys().stream()
+                        .map(key -> lastState.getOrDefault(key, Outcome.ABSENT))
+                        .anyMatch(state -> state.matches("string '[-0-9.]{65,}' .*"));
     }
 
     /** Valkey can miss the members of such a polygon; see findings/valkey-misses-members-of-wide-polygons.sh. */
