@@ -1,6 +1,7 @@
 package io.murmur.testing.redis.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,6 +36,7 @@ import redis.clients.jedis.HostAndPort;
 
 /** Steps a follower by hand, so that each fault happens at a chosen moment. */
 @Tag("redis")
+@SuppressWarnings("NullAway.Init")
 class PsyncFollowerTest {
     private static EmbeddedMurmur murmur;
     private static MurmurClient client;
@@ -196,7 +198,7 @@ class PsyncFollowerTest {
         follower.drain();
 
         try (RespClient reader = new RespClient(murmur.redisPort())) {
-            List<?> group = (List<?>) ((List<?>) reader.call("XINFO", "GROUPS", "s")).getFirst();
+            List<?> group = (List<?>) ((List<?>) requireNonNull(reader.call("XINFO", "GROUPS", "s"))).getFirst();
             assertThat(group.get(group.indexOf("lag") + 1)).hasToString("0");
         }
     }
@@ -337,8 +339,8 @@ class PsyncFollowerTest {
         int to = redis.masters().stream().filter(port -> port != from).findAny().orElseThrow();
         try (RespClient old = redis.client(from);
                 RespClient next = redis.client(to)) {
-            String oldId = (String) old.call("CLUSTER", "MYID");
-            String nextId = (String) next.call("CLUSTER", "MYID");
+            String oldId = (String) requireNonNull(old.call("CLUSTER", "MYID"));
+            String nextId = (String) requireNonNull(next.call("CLUSTER", "MYID"));
             old.call("MSET", "{b}deleted", "1", "{b}counter", "1");
             follower.drain();
             old.call("INCR", "{b}counter");

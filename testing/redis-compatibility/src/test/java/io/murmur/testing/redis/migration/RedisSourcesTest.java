@@ -1,6 +1,7 @@
 package io.murmur.testing.redis.migration;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -133,8 +134,8 @@ class RedisSourcesTest {
                 writer.sendRaw(increment.repeat(2000).getBytes(UTF_8));
                 RedisDataset.Reading reading =
                         dataset.readAtOffsets(master, List.of(key("n"))).getFirst();
-                RedisValue.Text count =
-                        (RedisValue.Text) reading.states().getFirst().value();
+                RedisValue.Text count = (RedisValue.Text)
+                        requireNonNull(reading.states().getFirst().value());
                 assertThat(reading.offset() - start)
                         .isEqualTo(Long.parseLong(new String(count.bytes(), UTF_8)) * increment.length());
             }

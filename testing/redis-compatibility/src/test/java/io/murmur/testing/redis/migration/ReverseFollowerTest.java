@@ -48,6 +48,7 @@ import redis.clients.jedis.HostAndPort;
 /** Steps the follower of {@code murmur migrate --reverse} by hand. Each test has a cache of its own. */
 @Tag("redis")
 @Timeout(120)
+@SuppressWarnings("NullAway.Init")
 class ReverseFollowerTest {
     private static final String LIBRARY = "#!lua name=lib\nredis.register_function('f', function() return 1 end)";
     private static final int LARGE = 3000;

@@ -9,12 +9,13 @@ import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /** Relays connections to a Redis port, and can take one over when its client sends a transaction. */
 final class TransactionInterceptor implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 16, InetAddress.getLoopbackAddress());
     private final int serverPort;
-    private final AtomicReference<CompletableFuture<Held>> next = new AtomicReference<>();
+    private final AtomicReference<@Nullable CompletableFuture<Held>> next = new AtomicReference<>();
 
     private volatile String awaited = "";
 
@@ -49,8 +50,9 @@ final class TransactionInterceptor implements AutoCloseable {
     /** Holds the next transaction with a command. It must fit in one packet. */
     CompletableFuture<Held> holdNext(String command) {
         awaited = "\r\n" + command + "\r\n";
-        next.set(new CompletableFuture<>());
-        return next.get();
+        CompletableFuture<Held> held = new CompletableFuture<>();
+        next.set(held);
+        return held;
     }
 
     private void relay(Socket client) {
