@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  * saw the second. For the same reason, a node does not restamp a write that it has held for long, as during a stall.
  *
  * <p>A late attempt may belong to a write that was completed through another node long ago, and a replica that cannot
- * reply may have stored it. Unless the other replies rule that out, the attempt fails instead of being restamped. A client
- * that is still waiting then sends a new attempt.
+ * reply may have stored it. Unless the other replies rule that out, the attempt fails instead of being restamped. A
+ * client that is still waiting then sends a new attempt.
  *
  * <p>A retry misses a restamped cell that reached only replicas outside its quorum, and that cell can take effect after
  * the retry was acknowledged. Such a write is therefore restamped only after a quorum has replied, or when no quorum
@@ -345,7 +345,7 @@ final class PendingWrite implements PendingOperation {
                 : call.mayStart(context, nowNanos);
     }
 
-    /** Returns whether the client sent this attempt so long ago that it may have completed the write elsewhere. */
+    /** Returns whether this attempt is older than {@link #restampWindowNanos}. Its client may have retried it since. */
     private boolean isLate() {
         return isRetryable() && context.times().attemptAgeNanos(call.arrivedNanos(), origin) > restampWindowNanos();
     }
@@ -653,8 +653,9 @@ final class PendingWrite implements PendingOperation {
         }
 
         /**
-         * Returns the replicas without a history and, for a late attempt, those that are down or rejected it. The latter
-         * are ignored if they meet the level alone, as at ONE: a client with a slow clock could then never succeed.
+         * Returns the replicas that may have stored an earlier attempt, but cannot confirm it. These are the replicas
+         * without a history and, for a late attempt, the replicas that are down or rejected it. The second group is
+         * ignored if it meets the level alone, as at ONE, or a client whose clock is behind could never succeed.
          */
         private int possibleHolders() {
             int silent = plan.all() & ~responses.possible() & ~holders;
