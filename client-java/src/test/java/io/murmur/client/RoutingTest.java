@@ -133,6 +133,97 @@ class RoutingTest {
     }
 
     @Test
+    void sendsOneRequestAtATimeToNodeThatOnlyPassesProbes() {
+        cluster.assignOwners(1, n1, n2);
+        SimulatedClock clock = new SimulatedClock(cluster);
+        DefaultMurmurClient client = clock.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(500)));
+        n1.when(ClientRequest.GetAll.class, n1.hold());
+        CompletableFuture<?> reply = sendBatch(client, n1, n2);
+        // An attempt is late after a third of the remaining time, which is 10 s at first.
+        clock.advance(client, Duration.ofSeconds(4));
+        reply.join();
+
+        while (batches(n1) < 2) {
+            clock.advance(client, Duration.ofMillis(50));
+            reply = sendBatch(client, n1, n2);
+            if (batches(n1) < 2) {
+                reply.join();
+            }
+        }
+        for (int i = 0; i < 20; i++) {
+            sendBatch(client, n1, n2);
+        }
+        assertThat(batches(n1)).isEqualTo(2);
+
+        FakeCluster.await(() -> n1.held() == 2);
+        n1.serveHeld();
+        reply.join();
+        for (int i = 0; i < 20; i++) {
+            sendBatch(client, n1, n2);
+        }
+        assertThat(batches(n1)).isEqualTo(22);
+    }
+
+    @Test
+    void prefersSlowNodeOverStalledFirstReplica() {
+        try (FakeCluster pair = FakeCluster.of(2)) {
+            FakeNode stalled = pair.node(1);
+            FakeNode slow = pair.node(2);
+            pair.assignOwners(1, stalled, slow);
+            SimulatedClock clock = new SimulatedClock(pair);
+            DefaultMurmurClient client = clock.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(500)));
+            stalled.when(ClientRequest.class, stalled.hold());
+            slow.when(ClientRequest.GetAll.class, 1, slow.hold());
+            CompletableFuture<?> reply = sendBatch(client, stalled, slow);
+            // The attempts on both nodes become late, and the third goes to the first replica again.
+            clock.advance(client, Duration.ofSeconds(6));
+            FakeCluster.await(() -> slow.held() == 1 && batches(stalled) == 2);
+            slow.serveHeld();
+            reply.join();
+
+            sendBatch(client, stalled, slow);
+
+            assertThat(batches(slow)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void prefersNodeThatPassedItsProbeOverFrozenFirstReplica() {
+        try (FakeCluster pair = FakeCluster.of(2)) {
+            FakeNode frozen = pair.node(1);
+            FakeNode probed = pair.node(2);
+            pair.assignOwners(1, frozen, probed);
+            SimulatedClock clock = new SimulatedClock(pair);
+            DefaultMurmurClient client = clock.client(builder -> builder.minAttemptTimeout(Duration.ofMillis(500)));
+            frozen.when(ClientRequest.class, frozen.hold());
+            probed.when(ClientRequest.GetAll.class, probed.hold());
+            sendBatch(client, frozen, probed);
+            // The second attempt becomes late after 5.6 s, and its node is probed a second later.
+            clock.advance(client, Duration.ofSeconds(7));
+            FakeCluster.await(() -> batches(frozen) == 2 && batches(probed) == 1);
+            while (batches(probed) < 2) {
+                sendBatch(client, frozen, probed);
+            }
+
+            sendBatch(client, frozen, probed);
+
+            assertThat(batches(probed)).isEqualTo(3);
+        }
+    }
+
+    /** Sends a request that prefers the first replica, and waits until one of two nodes has received it. */
+    private static CompletableFuture<?> sendBatch(MurmurClient client, FakeNode first, FakeNode second) {
+        int before = batches(first) + batches(second);
+        CompletableFuture<?> reply = FakeCluster.texts(client).async().getAll(List.of("a", "b"));
+        FakeCluster.await(() -> batches(first) + batches(second) > before);
+        return reply;
+    }
+
+    private static int batches(FakeNode node) {
+        return node.received(ClientRequest.GetAll.class).size();
+    }
+
+    @Test
     void failsAsOverloadedWhenSendBufferIsFull() {
         Cache<String, String> texts =
                 FakeCluster.texts(cluster.client(builder -> builder.minAttemptTimeout(Duration.ofMinutes(1))));

@@ -68,8 +68,17 @@ public final class Link implements Connection.Listener {
     /** The node's latest handshake reply; null before the first handshake. */
     private Handshake.@Nullable Welcome welcome;
 
-    /** Whether the node was too slow and has not passed a probe since. A suspect node is used only as a last resort. */
+    /** Whether the node was too slow and has not passed a probe since. Requests avoid a suspect node. */
     private boolean suspect;
+
+    /**
+     * Whether the node has completed no request for a key since it was last too slow. A probe does not reset this,
+     * because a node that is cut off from its peers still passes it.
+     */
+    private boolean isStalled;
+
+    /** The id of the latest request for a key. */
+    private long lastKeyRequestId;
 
     /** When to probe a suspect node next. */
     private long nextProbeNanos;
@@ -125,7 +134,26 @@ public final class Link implements Connection.Listener {
     /** Marks the node as possibly stalled, so that requests avoid it, and schedules a probe at {@code untilNanos}. */
     void suspect(long untilNanos) {
         suspect = true;
+        isStalled = true;
         nextProbeNanos = untilNanos;
+    }
+
+    /** Schedules the next probe, and marks the node as suspect until it passes one. */
+    void startProbe(long nextNanos) {
+        suspect = true;
+        nextProbeNanos = nextNanos;
+    }
+
+    boolean isStalled() {
+        return isStalled;
+    }
+
+    /**
+     * Returns whether a stalled node is already handling a request for a key. As with a half-open circuit breaker,
+     * other requests should avoid the node until that one completes.
+     */
+    boolean hasTrialInFlight() {
+        return isStalled && inFlight.containsKey(lastKeyRequestId);
     }
 
     /** Returns whether to request the node's ring: it is suspect, or a recovery separates its ring from the client's. */
@@ -181,6 +209,9 @@ public final class Link implements Connection.Listener {
         }
         call.sent(this, request, connection.lastWrite(), nowNanos, attemptTimeoutNanos);
         inFlight.put(call.id(), call);
+        if (call.key() != null) {
+            lastKeyRequestId = call.id();
+        }
         return true;
     }
 
@@ -227,6 +258,7 @@ public final class Link implements Connection.Listener {
         welcome = reply;
         leaving = false;
         epoch = reply.epoch();
+        isStalled = false;
         clearSuspicion();
         listener.linkReady();
     }
@@ -258,14 +290,32 @@ public final class Link implements Connection.Listener {
             epoch = Math.max(epoch, reply.epoch());
             PendingCall call = inFlight.remove(reply.id());
             if (call != null) {
+                recordReply(call, reply);
                 listener.replied(this, call, reply);
                 disconnectIfDrained();
             } else if (!overdue.isEmpty()) {
                 PendingCall late = overdue.remove(reply.id());
                 if (late != null) {
+                    recordReply(late, reply);
                     listener.repliedLate(this, late, reply);
                 }
             }
         }
+    }
+
+    private void recordReply(PendingCall call, ClientReply reply) {
+        if (isStalled && call.key() != null && !hasTimedOut(reply)) {
+            isStalled = false;
+        }
+    }
+
+    private static boolean hasTimedOut(ClientReply reply) {
+        return (reply instanceof ClientReply.One one && isTimeout(one.result()))
+                || (reply instanceof ClientReply.Many many
+                        && many.results().stream().anyMatch(Link::isTimeout));
+    }
+
+    private static boolean isTimeout(ClientReply.Result result) {
+        return result instanceof ClientReply.Failed failed && failed.failure() instanceof Failure.Timeout;
     }
 }

@@ -32,7 +32,7 @@ public final class Links {
      */
     private static final long STICKY_NANOS = 20_000_000;
 
-    /** Ranks a node of another region after all local nodes, except the stalled ones and the one last tried. */
+    /** Ranks a node of another region after all local nodes, except slow or stalled ones and the last one tried. */
     private static final int REMOTE_RANK = 3;
 
     private final ConnectionSettings settings;
@@ -95,8 +95,8 @@ public final class Links {
 
     /**
      * Selects the connection for a request, or returns null if none is usable. Prefers the key's replicas, especially
-     * in the local zone. Possibly stalled nodes and the node of the previous attempt come last. Ties go to the
-     * connection that recent requests used, or else round-robin.
+     * in the local zone. The node of the previous attempt, slow nodes and stalled nodes come last, in that order.
+     * Ties go to the connection that recent requests used, or else round-robin.
      *
      * @param isConcurrent whether the client has other pending requests
      */
@@ -214,7 +214,14 @@ public final class Links {
 
     @SuppressWarnings("ReferenceEquality") // There is one link per node.
     private static int rank(Link link, PendingCall call) {
-        return (link.isSuspect() ? 8 : 0) + (link == call.lastLink() ? 4 : 0);
+        return healthRank(link) + (link == call.lastLink() ? 4 : 0);
+    }
+
+    private static int healthRank(Link link) {
+        if (link.isSuspect()) {
+            return link.isStalled() ? 24 : 8;
+        }
+        return link.hasTrialInFlight() ? 16 : 0;
     }
 
     /** Connects to the ring's members, and stops routing requests to any other node that is not a seed. */

@@ -543,7 +543,7 @@ public final class Router implements Link.Listener {
 
     /** Probes a suspect node with a ring request, so that no application request is delayed if it is still stalled. */
     private void probe(Link link, long now) {
-        link.suspect(now + SUSPECT_NANOS);
+        link.startProbe(now + SUSPECT_NANOS);
         PendingCall ringRequest = ringRequest(now + SUSPECT_NANOS);
         ringRequest.reply().whenComplete((reply, failure) -> {
             if (failure == null) {
