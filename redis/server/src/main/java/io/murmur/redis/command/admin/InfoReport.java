@@ -87,6 +87,12 @@ public final class InfoReport {
         return report.toString();
     }
 
+    /** Returns whether one of the requested sections reports the number or the size of the keys. */
+    static boolean countsKeys(List<String> requestedSections) {
+        Set<String> sections = sections(requestedSections);
+        return sections.contains("memory") || sections.contains("keyspace");
+    }
+
     private static Set<String> sections(List<String> requestedSections) {
         Set<String> sections = new LinkedHashSet<>();
         if (requestedSections.isEmpty()) {

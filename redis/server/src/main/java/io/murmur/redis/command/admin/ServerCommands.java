@@ -1,5 +1,8 @@
 package io.murmur.redis.command.admin;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Glob;
 import io.murmur.model.KeyEvent;
@@ -37,11 +40,19 @@ import java.util.function.Supplier;
 /** Implements INFO, CONFIG, TIME and other commands that report the node's state and configuration. */
 public final class ServerCommands implements CommandGroup {
 
+    /** A node's master slots depend on the number of replicas of the client's cache. */
+    private static final int MAX_SLOT_SETS = 8;
+
     private final NodeInfo nodeInfo;
     private final Supplier<Clients> clients;
     private final Supplier<Statistics> statistics;
     private final ClusterBackend cluster;
     private final CountsBaseline baseline;
+    private final RecentEstimate<Map<String, StoredKeys>> allKeys = new RecentEstimate<>(System::nanoTime);
+    private final LoadingCache<BitSet, RecentEstimate<Map<String, StoredKeys>>> keysBySlots = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumSize(MAX_SLOT_SETS)
+            .build(CacheLoader.from(() -> new RecentEstimate<>(System::nanoTime)));
 
     /**
      * Creates the commands. The suppliers are not called until a command runs.
@@ -133,9 +144,13 @@ public final class ServerCommands implements CommandGroup {
         ClientSession session = call.session();
         CompletableFuture<Map<String, Usage>> usageFuture = nodeInfo.cacheUsage();
         CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
-        CompletableFuture<Map<String, StoredKeys>> keys = nodeInfo.keys();
+        boolean countsKeys = InfoReport.countsKeys(sections);
+        CompletableFuture<Map<String, StoredKeys>> keys =
+                countsKeys ? allKeys.get(nodeInfo::keys) : CompletableFuture.completedFuture(Map.of());
         BitSet slots = session.connection().masterSlots();
-        CompletableFuture<Map<String, StoredKeys>> visibleKeys = slots == null ? keys : nodeInfo.keys(slots);
+        CompletableFuture<Map<String, StoredKeys>> visibleKeys = slots == null || !countsKeys
+                ? keys
+                : keysBySlots.getUnchecked(slots).get(() -> nodeInfo.keys(slots));
         CompletableFuture<CacheInfo> cacheInfo = CompletableFuture.allOf(keys, visibleKeys, usageFuture, sinceReset)
                 .thenApply(done -> new CacheInfo(
                         nodeInfo.caches(),
