@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +28,9 @@ class LargeValueFloodTest {
 
     /** About the total size of all concurrent writes. The value-to-heap ratio matches 8 MiB in a 1 GiB container. */
     private static final String HEAP = "-Xmx160m";
+
+    /** Large writes wait for memory in order of arrival, so the last one waits for the whole flood. */
+    private static final int FLOOD_TIMEOUT_MILLIS = 120_000;
 
     @TempDir
     Path folder = Path.of("");
@@ -79,7 +84,9 @@ class LargeValueFloodTest {
     private void writeAndRead(int port, int number) {
         String key = "long:" + number;
         String value = Character.toString('a' + number % 26).repeat(VALUE_BYTES);
-        try (RespClient client = new RespClient(port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+                RespClient client = new RespClient(socket)) {
+            socket.setSoTimeout(FLOOD_TIMEOUT_MILLIS);
             for (int call = 0; call < CALLS; call++) {
                 recordReply(client.execute("SET", key, value), "OK");
                 recordReply(client.execute("GET", key), '"' + value + '"');
