@@ -217,6 +217,7 @@ public final class Links {
         return healthRank(link) + (link == call.lastLink() ? 4 : 0);
     }
 
+    /** Ranks nodes from best to worst: healthy, slow, stalled but past its probe, and stalled. */
     private static int healthRank(Link link) {
         if (link.isSuspect()) {
             return link.isStalled() ? 24 : 8;

@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 /** Implements INFO, CONFIG, TIME and other commands that report the node's state and configuration. */
 public final class ServerCommands implements CommandGroup {
 
-    /** A node's master slots depend on the number of replicas of the client's cache. */
+    /** Maximum number of slot sets with a cached estimate. Caches with different replica counts have different sets. */
     private static final int MAX_SLOT_SETS = 8;
 
     private final NodeInfo nodeInfo;
