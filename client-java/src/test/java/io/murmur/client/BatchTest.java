@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,26 @@ class BatchTest {
             assertThat(failure).isInstanceOf(ConnectionException.class);
             assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
         });
+    }
+
+    @Test
+    void timeoutOfARetryDoesNotHideAFullDisk() {
+        AtomicInteger attempts = new AtomicInteger();
+        for (FakeNode node : cluster.nodes()) {
+            node.when(ClientRequest.PutAll.class, (request, peer) -> {
+                Failure failure = attempts.incrementAndGet() == 1
+                        ? new Failure.StorageFailed("full", Failure.Effect.NONE)
+                        : new Failure.Timeout(0, 2, Failure.Effect.UNKNOWN);
+                peer.reply(new ClientReply.Many(request.id(), 1, List.of(new ClientReply.Failed(failure))));
+            });
+        }
+
+        BatchResult<String, WriteResult> put = cache().putAll(entries(1));
+
+        assertThat(put.failed().get("key0"))
+                .isInstanceOfSatisfying(
+                        StorageFailureException.class,
+                        failure -> assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN));
     }
 
     @Test

@@ -477,6 +477,18 @@ class OutcomesTest {
     }
 
     @Test
+    void timeoutOfARetryDoesNotHideAFullDisk() {
+        Failure timeout = new Failure.Timeout(0, 3, Failure.Effect.UNKNOWN);
+        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, node.failure(timeout)));
+        owner.when(ClientRequest.Put.class, 1, owner.failure(new Failure.StorageFailed("full", Failure.Effect.NONE)));
+
+        MurmurException failure = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
+
+        assertThat(failure).isInstanceOf(StorageFailureException.class).hasMessageContaining("full");
+        assertThat(failure.effect()).isEqualTo(Effect.UNKNOWN);
+    }
+
+    @Test
     void limitsRetriesToTenPercentAfterBurst() {
         cluster.nodes()
                 .forEach(node -> node.when(

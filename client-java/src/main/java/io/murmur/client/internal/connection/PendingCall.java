@@ -101,7 +101,7 @@ public final class PendingCall {
     /** Whether the operation has succeeded or failed. */
     private boolean isDone;
 
-    /** The latest reply that reported a failure. */
+    /** The failure to report if no later attempt gets a reply. */
     private @Nullable ClientReply failure;
 
     /** The merged results of the earlier attempts of a multi-key request. */
@@ -392,12 +392,25 @@ public final class PendingCall {
         return notBeforeNanos - nowNanos <= 0 || nanosLeft(nowNanos) <= 0;
     }
 
-    /** Records a failure reply. It becomes the result if no later attempt gets a reply. */
-    void attemptFailed(ClientReply failureReply, Failure cause) {
-        failure = failureReply;
+    /** Records a failure reply, and returns the reply to report if no later attempt gets one. */
+    ClientReply attemptFailed(ClientReply failureReply, Failure cause) {
         if (cause.effect() == Failure.Effect.UNKNOWN) {
             markOutcomeUnknown();
         }
+        if (failure instanceof ClientReply.One earlier && outranks(earlier.result(), cause)) {
+            return earlier;
+        }
+        failure = failureReply;
+        return failureReply;
+    }
+
+    /**
+     * Returns whether to report an earlier attempt's result instead of a later failure. The last retry may have only
+     * milliseconds left, so its timeout must not hide a full or failing disk.
+     */
+    private static boolean outranks(ClientReply.Result earlier, Failure later) {
+        return !(earlier instanceof ClientReply.Failed failed)
+                || (failed.failure() instanceof Failure.StorageFailed && later instanceof Failure.Timeout);
     }
 
     @Nullable
@@ -457,8 +470,8 @@ public final class PendingCall {
         if (previous != null && previous.results().size() == latest.results().size()) {
             List<ClientReply.Result> results = new ArrayList<>(latest.results());
             for (int i = 0; i < results.size(); i++) {
-                if (results.get(i) instanceof ClientReply.Failed
-                        && !(previous.results().get(i) instanceof ClientReply.Failed)) {
+                if (results.get(i) instanceof ClientReply.Failed failed
+                        && outranks(previous.results().get(i), failed.failure())) {
                     results.set(i, previous.results().get(i));
                 }
             }

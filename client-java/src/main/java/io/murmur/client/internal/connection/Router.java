@@ -421,7 +421,7 @@ public final class Router implements Link.Listener {
     }
 
     private void failed(Link link, PendingCall call, ClientReply reply, Failure failure) {
-        call.attemptFailed(reply, failure);
+        ClientReply reported = call.attemptFailed(reply, failure);
         long backoffNanos = RetryBackoff.nanos(call.attempts(), failure);
         if (failure instanceof Failure.StaleRing) {
             fetchRing(link);
@@ -444,7 +444,7 @@ public final class Router implements Link.Listener {
         // A retry without enough time for a reply would only turn a known outcome into an unknown one.
         if (backoffNanos == RetryBackoff.NEVER
                 || !mayRetry(call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap || call.retriesUntilDeadline())) {
-            complete(call, reply);
+            complete(call, reported);
         } else if (backoffNanos == 0) {
             route(call);
         } else {
