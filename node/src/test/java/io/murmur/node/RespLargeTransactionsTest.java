@@ -68,6 +68,17 @@ class RespLargeTransactionsTest {
     }
 
     @Test
+    @Tag("soak")
+    void msetOfManyKeysCompletesWhileAnotherClientKeepsWritingOne() throws Exception {
+        Stream<String> pairs = keys().flatMap(key -> Stream.of(key, "atomic"));
+        try (Repeater other = new Repeater("b", "MSET key50000 small other small")) {
+            assertThat(client.execute(command("MSET", pairs))).isEqualTo("OK");
+            assertThat(other.stop()).isPositive();
+        }
+        assertThat(client.run("MGET key0 key99999")).isEqualTo("[\"atomic\", \"atomic\"]");
+    }
+
+    @Test
     void multiOfManyKeys() throws Exception {
         client.run("MULTI");
         for (List<String> batch : Lists.partition(keys().toList(), 1000)) {

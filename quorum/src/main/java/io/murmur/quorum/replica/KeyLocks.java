@@ -46,14 +46,16 @@ final class KeyLocks {
 
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(50);
 
-    /** The lease of 400 ms. Counted in sweeps: after a pause of this node, the renewals may still be unread. */
-    private static final int LEASE_SWEEPS = 8;
+    /** Leases last from 400 ms to 5 s. Counted in sweeps: after a pause of this node, renewals may still be unread. */
+    private static final int MIN_LEASE_SWEEPS = 8;
+
+    private static final int MAX_LEASE_SWEEPS = 100;
 
     /** A waiter that has been silent for longer may be dead, and a transfer to it would block its keys again. */
     private static final int MAX_IDLE_SWEEPS_OF_WAITER = 2;
 
     private static final long MIN_RESERVATION_NANOS = Duration.ofMillis(5).toNanos();
-    private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * LEASE_SWEEPS;
+    private static final long MAX_RESERVATION_NANOS = SWEEP_INTERVAL.toNanos() * MIN_LEASE_SWEEPS;
 
     /** The limit for a proposer that has already lost conflicts for this long, which shows that the nodes are slow. */
     private static final long MAX_REQUESTED_RESERVATION_NANOS =
@@ -93,10 +95,24 @@ final class KeyLocks {
         private int heldOrAwaited;
         private int idleSweeps;
 
+        /** The time since the transaction's oldest request arrived, which includes its earlier attempts. */
+        private long ageSweeps;
+
         Owner(NodeId node, TransactionMessage.Requests first) {
             this.id = first.owner();
             this.coordinator = new Attempt(node, first.id());
             this.priority = first.priority();
+            this.ageSweeps = (id.wallMillis() - priority.wallMillis()) / SWEEP_INTERVAL.toMillis();
+        }
+
+        /**
+         * Counts a sweep, and returns whether the lease has ended. The lease is half of the age at the last renewal.
+         * Many keys or large values delay the renewals, so a fixed lease would let a competitor abort every attempt.
+         */
+        boolean onSweep() {
+            ageSweeps++;
+            idleSweeps++;
+            return idleSweeps >= Math.clamp((ageSweeps - idleSweeps) / 2, MIN_LEASE_SWEEPS, MAX_LEASE_SWEEPS);
         }
 
         Contention contention() {
@@ -596,7 +612,7 @@ final class KeyLocks {
     private void sweep() {
         isSweepScheduled = false;
         for (Owner owner : List.copyOf(owners.values())) {
-            if (++owner.idleSweeps >= LEASE_SWEEPS) {
+            if (owner.onSweep()) {
                 for (Entry expired : owner.entries) {
                     // The node is unlikely to use a reservation, which would last as long again.
                     expired.lock.queue.forEach(

@@ -1407,6 +1407,14 @@ enum Mutant {
         }
     },
 
+    /** The lease of a transaction does not grow with its age. */
+    NEVER_LENGTHEN_LEASE("TransactionProgressTest#completesAlthoughEachAttemptStallsItsCoordinator") {
+        @Override
+        TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
+            return new TransactionInbox.WithShortestLease(engine, environment);
+        }
+    },
+
     /** The locks of a transaction never expire. */
     KEEP_EXPIRED_LOCKS("TransactionFailureTest#locksOfDeadCoordinatorExpire") {
         @Override

@@ -6,6 +6,7 @@ import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Table;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -29,8 +30,11 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.simulation.NodeEnvironment;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -171,6 +175,30 @@ class TransactionInbox {
             super.serve(from, message);
             if (random.nextDouble() < fraction) {
                 changeLocks(from, message, LockAction.UNLOCK_ALL);
+            }
+        }
+    }
+
+    /** Releases the locks of any transaction after 400 ms without a renewal. */
+    static final class WithShortestLease extends TransactionInbox {
+
+        private final Map<Version, Timers.Timer> expiries = new HashMap<>();
+        private final Timers timers;
+
+        WithShortestLease(Engine engine, NodeEnvironment environment) {
+            super(engine, environment);
+            this.timers = environment.timers();
+        }
+
+        @Override
+        void change(NodeId from, ChangeLocks it) {
+            super.change(from, it);
+            ChangeLocks unlock =
+                    new ChangeLocks(it.id(), it.epoch(), Long.MAX_VALUE, it.owner(), LockAction.UNLOCK_ALL, it.slots());
+            Timers.Timer previous =
+                    expiries.put(it.owner(), timers.after(Duration.ofMillis(400), () -> super.change(from, unlock)));
+            if (previous != null) {
+                previous.cancel();
             }
         }
     }

@@ -13,6 +13,7 @@ import static io.murmur.scenarios.TransactionStage.LOCK;
 import static io.murmur.scenarios.TransactionStage.RELEASE;
 import static io.murmur.scenarios.TransactionStage.VALIDATE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.common.collect.Lists;
 import io.murmur.cluster.message.PeerReply;
@@ -165,6 +166,17 @@ class TransactionFailureTest {
         Pending<List<Integer>> next = cluster.increment(SECOND, BOTH);
 
         assertThat(cluster.world.runUntil(next::hasEnded, MAX_RECOVERY)).isEqualTo(mutant == Mutant.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200, 400", "4000, 2000", "20000, 5000"})
+    void leaseIsHalfOfTheAgeWithinBounds(long ageMillis, long leaseMillis) {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
+        cluster.transactAsync(FIRST, BOTH, view -> new CompletableFuture<Boolean>());
+        cluster.world.run(Duration.ofMillis(ageMillis));
+        cluster.lose(FIRST);
+
+        assertThat(cluster.increment(SECOND, BOTH).latency().toMillis()).isCloseTo(leaseMillis, withinPercentage(25));
     }
 
     /** The dead node has holders and waiters in the queues of the keys. */

@@ -254,6 +254,26 @@ class TransactionProgressTest {
         cluster.finish();
     }
 
+    /** A real coordinator stalls while it creates the intents of 100,000 keys, or of 64 MiB. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "NEVER_LENGTHEN_LEASE"})
+    void completesAlthoughEachAttemptStallsItsCoordinator(Mutant mutant) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        Duration stall = Duration.ofMillis(800);
+        Pending<?> large = cluster.transactAsync(FIRST, BOTH, view -> {
+            cluster.world.after(Duration.ofMillis(150), () -> cluster.world.stall(FIRST, stall));
+            return cluster.slowly(Duration.ofMillis(200), BOTH, BOTH).run(view);
+        });
+        List<Pending<List<Integer>>> others = cluster.repeat(() -> cluster.increment(SECOND, List.of(A)));
+
+        assertThat(cluster.world.runUntil(large::hasEnded, stall.multipliedBy(6)))
+                .isEqualTo(mutant == Mutant.NONE);
+        if (mutant == Mutant.NONE) {
+            cluster.finish();
+            assertThat(cluster.read(BOTH)).containsExactly(others.size() + 1, 1);
+        }
+    }
+
     @Test
     void singleKeyOperationsAndLongTransactionsTakeTurns() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
