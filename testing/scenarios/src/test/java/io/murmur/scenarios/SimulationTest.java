@@ -17,49 +17,49 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the production engine through every scenario of the simulator, and verifies that no invariant is violated.
- * The regular tests run the first seed of each scenario, the gate ({@code slow}) some more, and the nightly run
- * ({@code soak}) the rest. Every fourth seed runs twice, to check determinism.
+ * The regular tests run the first seed of each scenario, and the nightly run ({@code soak}) the rest. Every fourth seed
+ * runs twice, to check determinism.
  */
 class SimulationTest {
 
-    /** A scenario and its numbers of seeds. */
-    record Run(Scenario scenario, int lastGateSeed, int lastSoakSeed) {
+    /** A scenario and its number of seeds. */
+    record Run(Scenario scenario, int seeds) {
         @Override
         public String toString() {
             return scenario.command();
         }
     }
 
-    private static final Run CHANGES = new Run(Scenario.CHANGES, 4, 100);
+    private static final Run CHANGES = new Run(Scenario.CHANGES, 100);
 
     static List<Run> runs() {
         return List.of(
-                new Run(Scenario.CLUSTER, 4, 80),
+                new Run(Scenario.CLUSTER, 80),
                 CHANGES,
-                new Run(Scenario.HINTS, 5, 60),
-                new Run(Scenario.ROUNDS, 5, 60),
-                new Run(Scenario.CUTS, 10, 100),
-                new Run(Scenario.REPLICAS, 2, 66),
-                new Run(Scenario.TRANSACTIONS, 2, 100),
-                new Run(Scenario.COLLECTIONS, 2, 60),
-                new Run(Scenario.TAGS, 2, 100),
-                new Run(Scenario.REGIONS, 3, 150),
-                new Run(Scenario.ATOMIC, 5, 250),
-                new Run(Scenario.LOCKS, 3, 150),
-                new Run(Scenario.BANK, 1, 60),
-                new Run(Scenario.QUEUES, 3, 60),
-                new Run(Scenario.QUEUES_BOUNDED, 1, 60),
-                new Run(Scenario.BOUNDED, 3, 35),
-                new Run(Scenario.UPGRADE, 3, 40),
-                new Run(Scenario.IDENTITY, 20, 200),
-                new Run(Scenario.ATOMIC_BOUNDED, 3, 35),
-                new Run(Scenario.KEPT, 2, 20),
-                new Run(Scenario.FOLLOWED, 2, 20),
-                new Run(Scenario.FOLLOWED_ATOMIC, 2, 10),
-                new Run(Scenario.FOLLOWED_BOUNDED, 2, 10),
-                new Run(Scenario.FOLLOWED_CUTS, 2, 10),
-                new Run(Scenario.FOLLOWED_HINTS, 2, 10),
-                new Run(Scenario.FOLLOWED_ROUNDS, 2, 10));
+                new Run(Scenario.HINTS, 60),
+                new Run(Scenario.ROUNDS, 60),
+                new Run(Scenario.CUTS, 100),
+                new Run(Scenario.REPLICAS, 66),
+                new Run(Scenario.TRANSACTIONS, 100),
+                new Run(Scenario.COLLECTIONS, 60),
+                new Run(Scenario.TAGS, 100),
+                new Run(Scenario.REGIONS, 150),
+                new Run(Scenario.ATOMIC, 250),
+                new Run(Scenario.LOCKS, 150),
+                new Run(Scenario.BANK, 60),
+                new Run(Scenario.QUEUES, 60),
+                new Run(Scenario.QUEUES_BOUNDED, 60),
+                new Run(Scenario.BOUNDED, 35),
+                new Run(Scenario.UPGRADE, 40),
+                new Run(Scenario.IDENTITY, 200),
+                new Run(Scenario.ATOMIC_BOUNDED, 35),
+                new Run(Scenario.KEPT, 20),
+                new Run(Scenario.FOLLOWED, 20),
+                new Run(Scenario.FOLLOWED_ATOMIC, 10),
+                new Run(Scenario.FOLLOWED_BOUNDED, 10),
+                new Run(Scenario.FOLLOWED_CUTS, 10),
+                new Run(Scenario.FOLLOWED_HINTS, 10),
+                new Run(Scenario.FOLLOWED_ROUNDS, 10));
     }
 
     @ParameterizedTest
@@ -70,16 +70,9 @@ class SimulationTest {
 
     @ParameterizedTest
     @MethodSource("runs")
-    @Tag("slow")
-    void invariantsHoldForMoreSeeds(Run run) {
-        assertPasses(run, 2, run.lastGateSeed());
-    }
-
-    @ParameterizedTest
-    @MethodSource("runs")
     @Tag("soak")
     void invariantsHoldForManySeeds(Run run) {
-        assertPasses(run, run.lastGateSeed() + 1, run.lastSoakSeed());
+        assertPasses(run, 2, run.seeds());
     }
 
     /** In this seed a node leaves, joins again, and is read before it has caught up with the purges in between. */
@@ -91,14 +84,14 @@ class SimulationTest {
     /** In this seed a node holds a write while it checks its clock, and the client's retry is overwritten meanwhile. */
     @Test
     void writeThatWaitedForTheClockCheckIsNotAppliedAgain() {
-        assertPasses(new Run(Scenario.ATOMIC, 0, 0), 213, 213);
+        assertPasses(new Run(Scenario.ATOMIC, 0), 213, 213);
     }
 
     /** In this seed a transaction writes pages ahead for one key, and its rerun creates a collection at another. */
     @Test
     @Tag("slow")
     void rerunMayCreateItsCollectionAtAnotherKey() {
-        assertPasses(new Run(Scenario.COLLECTIONS, 0, 0), 12, 12);
+        assertPasses(new Run(Scenario.COLLECTIONS, 0), 12, 12);
     }
 
     /** A node's counters start at zero after each crash, so one seed can show very few. */
