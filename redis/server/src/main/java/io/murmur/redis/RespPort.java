@@ -286,13 +286,12 @@ public final class RespPort implements RespServer.Host {
         if (keeper != null) {
             keeper.onNodeStopping();
         }
-        // If the topology is not available in time, clients are disconnected without a redirect.
         RedisTopology last = sentinelNotifier
                 .refresh()
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS)
                 .exceptionally(failure -> null)
                 .join();
-        server.drain(last == null ? Redirects.Targets.NONE : redirectTargets(last));
+        server.drain(last == null ? null : redirectTargets(last));
     }
 
     /** Closes all remaining connections immediately. */

@@ -42,6 +42,8 @@ final class CommandResolver {
             "restore",
             "restore-asking");
 
+    private static final Set<String> SLOT_MAP_COMMANDS = Set.of("cluster|slots", "cluster|shards", "cluster|nodes");
+
     private final RespServer server;
     private final ClientSession session;
     private final Redirects.ClientRouting routing;
@@ -90,6 +92,9 @@ final class CommandResolver {
         if (notReady != null) {
             server.statistics().of(command).reject();
             throw new CommandException("LOADING " + notReady);
+        }
+        if (keys.isEmpty() && SLOT_MAP_COMMANDS.contains(command.name())) {
+            server.redirects().recordRefresh();
         }
         String moved = keys.isEmpty() ? null : redirect(command, keys.get(0));
         if (moved != null) {

@@ -24,14 +24,16 @@ import org.jspecify.annotations.Nullable;
  * client is cluster-aware if it uses the cluster-mode port. Cluster clients use the Redis port if there is no such port
  * or an upgrade is not finalized. There, a client counts as cluster-aware if all its keys are in slots that one slot
  * map assigns to this node. Previous maps count too, because clients use a map for as long as it works.
+ * That takes dozens of distinct keys, again after each change of the map. A shutdown therefore waits for the keys of all
+ * clients to stop, so that a client that is not redirected can still leave by refreshing its map.
  */
 public final class Redirects {
 
-    /** A redirected client that has needed no further redirect for this long is assumed to have switched nodes. */
-    private static final long QUIET_NANOS = 1_000_000_000;
+    /** Clients are assumed to have switched nodes once no key has arrived for this long during a shutdown. */
+    private static final long QUIET_NANOS = 2_000_000_000;
 
-    /** How long a shutdown waits for an idle client to send a command that can be redirected. */
-    private static final long IDLE_NANOS = 2_000_000_000;
+    /** How long a request for the slot map counts as a sign that a client refreshes its map periodically. */
+    private static final long REFRESH_NANOS = 10_000_000_000L;
 
     /**
      * How long a client may send keys of other masters before it is redirected. Nodes detect a failure at different
@@ -100,6 +102,12 @@ public final class Redirects {
     /** The redirect target of each slot after a stall. */
     private volatile Targets alternativeAddresses = Targets.NONE;
 
+    /** The {@link System#nanoTime} at which the shutdown began, or of the last key since then. */
+    private volatile long lastKeyNanos;
+
+    /** The {@link System#nanoTime} of the last request for the slot map. */
+    private volatile long lastRefreshNanos = System.nanoTime() - REFRESH_NANOS;
+
     /**
      * Records the slots that the current slot map assigns to this node. Thread-safe.
      *
@@ -123,10 +131,32 @@ public final class Redirects {
     /**
      * Starts redirecting all cluster-aware clients.
      *
-     * @param perSlot for each slot, the target {@code host:port}, or an empty string if there is no other node
+     * @param perSlot the current targets, or null to use those of the last slot map
      */
-    void startRedirecting(Targets perSlot) {
-        addresses = perSlot;
+    void startRedirecting(@Nullable Targets perSlot) {
+        lastKeyNanos = System.nanoTime();
+        addresses = perSlot == null ? alternativeAddresses : perSlot;
+    }
+
+    /** Returns whether the shutdown has begun, and there is another node that clients can switch to. Thread-safe. */
+    boolean hasTargets() {
+        Targets perSlot = addresses;
+        return perSlot != null && !perSlot.internal().stream().allMatch(String::isEmpty);
+    }
+
+    /** Returns whether no key has arrived for {@link #QUIET_NANOS} during the shutdown. Thread-safe. */
+    boolean isQuiet(long nowNanos) {
+        return nowNanos - lastKeyNanos >= QUIET_NANOS;
+    }
+
+    /** Records that a client has requested the slot map. Thread-safe. */
+    void recordRefresh() {
+        lastRefreshNanos = System.nanoTime();
+    }
+
+    /** Returns whether a client has requested the slot map since {@link #REFRESH_NANOS} before a time. Thread-safe. */
+    boolean hasRecentRefresh(long nanos) {
+        return nanos - lastRefreshNanos < REFRESH_NANOS;
     }
 
     /**
@@ -145,8 +175,6 @@ public final class Redirects {
         private long seenBuckets;
 
         private volatile boolean isClusterAware;
-        /** The {@link System#nanoTime} of the last redirect, or 0 if there was none. */
-        private volatile long lastRedirectNanos;
 
         /** The slot map that the client has contradicted since {@link #misroutedSinceNanos}, or null. */
         private MasterSlots.@Nullable Assignment contradictedMap;
@@ -196,11 +224,8 @@ public final class Redirects {
                 }
                 return null;
             }
-            String moved = moved(key, perSlot);
-            if (moved != null) {
-                lastRedirectNanos = System.nanoTime();
-            }
-            return moved;
+            lastKeyNanos = System.nanoTime();
+            return moved(key, perSlot);
         }
 
         /**
@@ -266,17 +291,6 @@ public final class Redirects {
             if (hasEnoughSamples != isClusterAware) {
                 isClusterAware = hasEnoughSamples;
             }
-        }
-
-        /**
-         * Returns whether this is a cluster-aware client that has not switched to another node yet. Thread-safe.
-         *
-         * @param elapsedNanos the time elapsed since redirects started
-         */
-        boolean isRedirectPending(long nowNanos, long elapsedNanos) {
-            long redirectNanos = lastRedirectNanos;
-            return isClusterAware
-                    && (redirectNanos == 0 ? elapsedNanos < IDLE_NANOS : nowNanos - redirectNanos < QUIET_NANOS);
         }
     }
 }

@@ -497,8 +497,10 @@ public final class RespServer implements Clients {
     /**
      * Redirects cluster-aware clients until they have switched nodes, for at most {@value #REDIRECT_SECONDS} s. Then
      * stops accepting connections, and closes each connection after its pending replies. Blocks the calling thread.
+     *
+     * @param targets the current redirect targets, or null to use those of the last slot map
      */
-    public void drain(Redirects.Targets targets) {
+    public void drain(Redirects.@Nullable Targets targets) {
         redirects.startRedirecting(targets);
         long start = System.nanoTime();
         while (areRedirectsPending(System.nanoTime(), System.nanoTime() - start)) {
@@ -510,25 +512,24 @@ public final class RespServer implements Clients {
     }
 
     /**
-     * Returns whether any cluster-aware client has yet to switch nodes, or a new connection may be about to request the
-     * slot map.
+     * Returns whether there are cluster clients, and either keys are still arriving or a new connection may be about to
+     * request the slot map.
      *
      * @param elapsedNanos the time elapsed since redirects started
      */
     boolean areRedirectsPending(long nowNanos, long elapsedNanos) {
-        if (elapsedNanos >= TimeUnit.SECONDS.toNanos(REDIRECT_SECONDS)) {
+        if (elapsedNanos >= TimeUnit.SECONDS.toNanos(REDIRECT_SECONDS)
+                || connections.isEmpty()
+                || !redirects.hasTargets()) {
             return false;
         }
-        boolean hasClusterAwareClient = false;
-        boolean hasNewClient = false;
+        boolean hasClusterClient = redirects.hasRecentRefresh(nowNanos - elapsedNanos);
+        boolean isInUse = !redirects.isQuiet(nowNanos);
         for (RespConnection client : connections.values()) {
-            if (client.routing().isRedirectPending(nowNanos, elapsedNanos)) {
-                return true;
-            }
-            hasClusterAwareClient |= client.routing().isClusterAware();
-            hasNewClient |= client.isAwaitingFirstCommand(nowNanos);
+            hasClusterClient |= client.routing().isClusterAware();
+            isInUse |= client.isAwaitingFirstCommand(nowNanos);
         }
-        return hasClusterAwareClient && hasNewClient;
+        return hasClusterClient && isInUse;
     }
 
     /** Returns whether any connection has yet to send its final reply. */

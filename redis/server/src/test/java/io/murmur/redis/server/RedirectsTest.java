@@ -59,11 +59,17 @@ class RedirectsTest {
 
         sendCommands(slot -> slot < THIRD);
 
-        assertThat(routing.isRedirectPending(System.nanoTime(), 0)).isTrue();
         assertThat(redirectOfFoo()).isEqualTo("MOVED 12182 other:6379");
-        assertThat(routing.isRedirectPending(System.nanoTime(), 0)).isTrue();
-        assertThat(routing.isRedirectPending(System.nanoTime() + 1_500_000_000, 0))
-                .isFalse();
+    }
+
+    @Test
+    void usesTargetsOfLastSlotMapIfCurrentOnesAreUnknown() {
+        assignSlots(0, THIRD);
+        sendCommands(slot -> slot < THIRD);
+
+        redirects.startRedirecting(null);
+
+        assertThat(routing.redirect(key(0))).endsWith(" another:6379");
     }
 
     @Test

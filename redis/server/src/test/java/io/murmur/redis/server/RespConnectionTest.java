@@ -97,6 +97,11 @@ class RespConnectionTest {
             }),
             Command.container(
                     "client", "", "", List.of(Command.keyless("client|reply", 3, "", "", RespConnectionTest::reply))),
+            Command.container(
+                    "cluster",
+                    "",
+                    "",
+                    List.of(Command.keyless("cluster|nodes", 2, "", "", call -> call.reply(Reply.OK)))),
             Command.keyless("quit", 1, "", "", call -> {
                 call.session().connection().closeAfterReplies();
                 call.reply(Reply.OK);
@@ -237,9 +242,6 @@ class RespConnectionTest {
         EmbeddedChannel late = new EmbeddedChannel();
         late.pipeline().addLast(server.connection(late));
         late.pipeline().fireChannelActive();
-        long now = System.nanoTime();
-        long since = Duration.ofSeconds(3).toNanos();
-        assertThat(server.areRedirectsPending(now, since)).isFalse();
 
         BitSet slots = new BitSet();
         slots.set(0, Slots.COUNT / 3);
@@ -251,9 +253,49 @@ class RespConnectionTest {
                 .forEach(routing::redirect);
 
         assertThat(routing.isClusterAware()).isTrue();
+        server.redirects().startRedirecting(RedirectsTest.targets("other"));
+        long since = Duration.ofSeconds(2).toNanos();
+        long now = System.nanoTime() + since;
         assertThat(server.areRedirectsPending(now, since)).isTrue();
         late.writeInbound(Unpooled.copiedBuffer("ping\r\n", StandardCharsets.UTF_8));
         assertThat(server.areRedirectsPending(now, since)).isFalse();
+    }
+
+    @Test
+    void drainDoesNotWaitWithoutClusterClients() {
+        server.redirects().startRedirecting(RedirectsTest.targets("other"));
+
+        send("get a");
+
+        assertThat(server.areRedirectsPending(System.nanoTime(), 0)).isFalse();
+    }
+
+    @Test
+    void drainDoesNotWaitWithoutAnotherNode() {
+        send("cluster nodes");
+
+        server.redirects().startRedirecting(Redirects.Targets.NONE);
+
+        assertThat(server.areRedirectsPending(System.nanoTime(), 0)).isFalse();
+    }
+
+    /** A cluster client with few keys is not redirected, and leaves only when it refreshes its slot map. */
+    @Test
+    void drainWaitsUntilKeysStopIfSlotMapWasRequested() {
+        long quiet = Duration.ofSeconds(2).toNanos();
+        send("cluster nodes");
+        server.redirects().startRedirecting(RedirectsTest.targets("other"));
+        long beforeKey = System.nanoTime();
+        assertThat(server.areRedirectsPending(beforeKey, 0)).isTrue();
+        assertThat(server.areRedirectsPending(beforeKey + quiet, 0)).isFalse();
+
+        send("get a");
+
+        assertThat(started).containsOnlyKeys("get a");
+        assertThat(server.areRedirectsPending(beforeKey + quiet, 0)).isTrue();
+        assertThat(server.areRedirectsPending(beforeKey, Duration.ofSeconds(8).toNanos()))
+                .isFalse();
+        assertThat(server.areRedirectsPending(System.nanoTime() + quiet, 0)).isFalse();
     }
 
     @Test
