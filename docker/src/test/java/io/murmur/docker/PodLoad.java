@@ -60,6 +60,7 @@ final class PodLoad {
     /** Runs the load. The arguments are a key prefix, and the names of the clients. */
     public static void main(String[] args) throws IOException {
         Security.setProperty("networkaddress.cache.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         // The threads of the clients would keep the process alive.
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
             failure.printStackTrace();

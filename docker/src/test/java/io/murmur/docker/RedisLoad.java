@@ -2,6 +2,7 @@ package io.murmur.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Throwables;
 import io.murmur.fixtures.Await;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +52,7 @@ final class RedisLoad implements PodLoad.Load {
                 acknowledged.add(key);
                 verify(key);
             } catch (RuntimeException | AssertionError e) {
-                failures.add(Instant.now() + " " + name + ": " + e);
+                failures.add(Instant.now() + " " + name + ": " + Throwables.getCausalChain(e));
             }
             slowestNanos.accumulate(System.nanoTime() - start);
             Await.elapse(PAUSE);
