@@ -33,6 +33,7 @@ final class LoadPod {
     LoadPod(String name, String image, @Nullable String secret, String... clients) {
         this.name = name;
         this.exec = "kubectl exec " + name + " -- ";
+        // Without a CPU request, the clients would get almost no CPU time while another pod starts a JVM.
         String overrides = """
                 {"spec": {
                   "terminationGracePeriodSeconds": 0,
@@ -40,6 +41,7 @@ final class LoadPod {
                   "volumes": [{"name": "login", "secret": {"secretName": "%s", "optional": true}}],
                   "containers": [{
                     "name": "%s",
+                    "resources": {"requests": {"cpu": "50m"}},
                     "securityContext": {"allowPrivilegeEscalation": false, "capabilities": {"drop": ["ALL"]}},
                     "volumeMounts": [{"name": "login", "mountPath": "%s"}]}]}}""".formatted(secret == null ? "none" : secret, name, PodLoad.LOGIN);
         run("kubectl run %s --image %s --override-type strategic --overrides '%s' --command -- sleep infinity"
