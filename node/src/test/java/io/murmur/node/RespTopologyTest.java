@@ -57,6 +57,19 @@ class RespTopologyTest {
         assertThat(isAlive(member(MOVED, 7002), member(MOVED, 7003))).isFalse();
     }
 
+    @Test
+    void nodeOutsideTheRingListsItselfButDoesNotCountAsAMember() {
+        Member member = member(MOVED, 7002);
+        Ring ring = new Ring(1, 1, 1, List.of(member), List.of(List.of(MOVED)));
+        List<EndpointView> endpoints =
+                List.of(gossiped(member(SELF, 7001), LivenessState.ALIVE), gossiped(member, LivenessState.DEAD));
+        ClusterView view = new ClusterView(ring, endpoints, Duration.ofMinutes(1), null, null);
+
+        assertThat(ClusterAdapter.topology(view, SELF).endpoints()).containsOnlyKeys(SELF, MOVED);
+        assertThat(ClusterAdapter.topology(view, SELF).isAtLeastHalfAlive()).isFalse();
+        assertThat(ClusterAdapter.topology(view, MOVED).endpoints()).containsOnlyKeys(MOVED);
+    }
+
     /** Jedis refreshes its topology after 4 s, when a paused node is only suspect, and gives up after 10 s. */
     @Test
     void hidesSuspectNode() {

@@ -97,6 +97,9 @@ public final class ClusterAdapter implements ClusterBackend {
     /**
      * Builds the topology for Redis clients from the ring and gossip. A node that gossip has not reported yet has port
      * 0.
+     *
+     * <p>This node is included even if it has left the ring. Lettuce prefers the view with the most nodes, so it keeps
+     * its connection to this node instead of failing the commands in flight.
      */
     public static RedisTopology topology(ClusterView view, NodeId self) {
         Map<NodeId, RedisTopology.NodeEndpoint> nodes = new LinkedHashMap<>();
@@ -110,15 +113,16 @@ public final class ClusterAdapter implements ClusterBackend {
         Map<NodeId, ClusterModePorts> clusterModePorts = new HashMap<>();
         for (EndpointView endpoint : view.endpoints()) {
             NodeId id = endpoint.state().digest().node();
+            Member gossiped = endpoint.state().attributes().member();
+            if (ring != null && id.equals(self)) {
+                nodes.putIfAbsent(self, new RedisTopology.NodeEndpoint(gossiped, 0, true, 0));
+            }
             RedisTopology.NodeEndpoint entry = nodes.get(id);
             if (entry != null) {
                 // The ring and gossip learn a node's new address at different times. Clients may not reach the node
                 // until both agree.
-                boolean addressMatches = endpoint.state()
-                        .attributes()
-                        .member()
-                        .address()
-                        .equals(entry.member().address());
+                boolean addressMatches =
+                        gossiped.address().equals(entry.member().address());
                 // Do not send clients to a suspected node either: Jedis requests the slot map after waiting 4 s, and
                 // gives up after 10 s. If the node is alive after all, the other replicas can still serve its keys.
                 boolean serves = addressMatches && (id.equals(self) || endpoint.liveness() == LivenessState.ALIVE);

@@ -78,6 +78,9 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
             sender.openStreams();
             monitor.tick(peers());
         }
+        if (ring != null && !isParticipant()) {
+            listeners.forEach(Listener::outsideRing);
+        }
         sender.tick(engine.shards().getFirst()::isAlive);
         receiver.tick();
     }

@@ -19,6 +19,9 @@ public interface PubSubBackend {
 
         /** Reports that a node has started, failed or been removed, which may have lost messages without a trace. */
         default void mayHaveLost() {}
+
+        /** Reports that this node is not in the ring, and so receives no messages. Called periodically meanwhile. */
+        default void outsideRing() {}
     }
 
     /** Adds a listener. */

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param self this node
  * @param ring null until this node has a ring
- * @param endpoints the status of each ring member and of each node known to be joining
+ * @param endpoints the status of each ring member, of each node known to be joining, and of this node if it has a ring
  * @param externalAddresses the addresses for clients outside the nodes' network
  * @param clusterModePorts the ports for cluster clients, of the nodes that have published them
  */
@@ -152,18 +153,21 @@ public record RedisTopology(
     }
 
     /**
-     * Returns whether at least half of the nodes, including this one, are alive. If not, this node is probably the
-     * isolated one.
+     * Returns whether at least half of the nodes in the ring are alive. If not, this node is probably the isolated one.
      */
     public boolean isAtLeastHalfAlive() {
-        return 2 * endpoints.values().stream().filter(NodeEndpoint::isAlive).count() >= endpoints.size();
+        return 2 * inRing().filter(NodeEndpoint::isAlive).count() >= inRing().count();
     }
 
-    /** Returns whether at least two nodes serve clients and at most one does not. */
+    /** Returns whether at least two nodes in the ring serve clients and at most one does not. */
     public boolean isMostlyHealthy() {
-        long serving =
-                endpoints.values().stream().filter(NodeEndpoint::isServing).count();
-        return serving > 1 && serving >= endpoints.size() - 1;
+        long serving = inRing().filter(NodeEndpoint::isServing).count();
+        return serving > 1 && serving >= inRing().count() - 1;
+    }
+
+    private Stream<NodeEndpoint> inRing() {
+        return endpoints.values().stream()
+                .filter(node -> ring == null || ring.member(node.member().id()) != null);
     }
 
     /** Returns a copy without the nodes of other regions, so that clients cannot discover them. */

@@ -167,6 +167,16 @@ public final class Channels implements PubSubBackend.Listener {
         forEach(subscribersOfOtherNodes(), Subscriber::onPossibleLoss);
     }
 
+    /** Disconnects the Redis subscribers, so that they reconnect to a member. Java subscribers get an error instead. */
+    @Override
+    public void outsideRing() {
+        forEach(
+                subscribersOfOtherNodes().stream()
+                        .filter(RedisSubscriber.class::isInstance)
+                        .toList(),
+                Subscriber::onLoss);
+    }
+
     /** Returns the subscribers that can receive messages from other nodes, possibly with duplicates. */
     private List<Subscriber> subscribersOfOtherNodes() {
         List<Subscriber> all = new ArrayList<>();
