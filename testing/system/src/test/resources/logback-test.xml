@@ -1,0 +1,3 @@
+<configuration>
+  <include resource="io/murmur/cli/logback.xml"/>
+</configuration>
