@@ -157,6 +157,8 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <!-- The regular tests take a tenth less CPU time with this collector than with G1. -->
     <test.gc>-XX:+UseSerialGC</test.gc>
+    <!-- .ci/run sets this option, because only some kernels support it. -->
+    <test.hugePages/>
   </properties>
 
   <dependencyManagement>
@@ -736,7 +738,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc} ${test.jvmArgs}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc} ${test.hugePages} ${test.jvmArgs}</argLine>
             <useModulePath>false</useModulePath>
             <enableAssertions>true</enableAssertions>
             <trimStackTrace>false</trimStackTrace>
