@@ -10,6 +10,7 @@ import static io.murmur.docker.Kubernetes.pods;
 import static io.murmur.docker.Kubernetes.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.PreviousRelease;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.security.SecretHash;
@@ -53,6 +54,7 @@ class KubernetesUpgradeTest {
         helm("install murmur " + folder + "/chart --set " + VALUES + oldImage.split(":", -1)[1]);
         LoadPod oldJava = new LoadPod("old-java", oldImage, "old-java", "java");
         LoadPod newJava = new LoadPod("new-java", IMAGE, "new-java", "java");
+        logInOnTheOldNodes("lettuce");
         logInOnTheOldNodes("jedis");
         List<LoadPod> loads = List.of(
                 oldJava,
@@ -82,15 +84,20 @@ class KubernetesUpgradeTest {
     }
 
     /**
-     * Makes the old nodes cache a user's password. Jedis' constructor waits only 2 s for its login and does not retry,
-     * which is too short for a password check on half a core. The upgraded nodes start with empty caches.
+     * Waits until the old nodes have cached a user's password, because a check on half a core can outlast a Redis
+     * client's first connection. Jedis' constructor waits only 2 s. Release 0.2.0-rc.1 disconnects the client after
+     * 10 s, but completes the check. The upgraded nodes start with empty caches.
      */
     private static void logInOnTheOldNodes(String user) {
         for (String node : pods("metadata.name")) {
-            run("kubectl exec new-java -- env MURMUR_PASSWORD=" + password(user) + " murmur shell -c PING --user "
-                    + user
-                    + " --tls-trust " + PodLoad.LOGIN + "/ca.crt --host " + node
-                    + ".murmur-nodes.default.svc.cluster.local");
+            String ping = "kubectl exec new-java -- env MURMUR_PASSWORD=" + password(user)
+                    + " murmur shell -c PING --user " + user + " --tls-trust " + PodLoad.LOGIN + "/ca.crt --host "
+                    + node + ".murmur-nodes.default.svc.cluster.local";
+            Await.until(node + " has checked the password of " + user, () -> {
+                Shell.Outcome outcome = attempt(ping);
+                return !outcome.output().contains("connection closed by the server")
+                        && outcome.orFail().contains("PONG");
+            });
         }
     }
 
