@@ -19,8 +19,11 @@ public final class ClusterVersion {
      */
     public static final int V5 = 5;
 
+    /** The version of release 0.3.0. Its formats may change until that release is published. */
+    public static final int V6 = 6;
+
     /** The versions of the clusters in which this release can run. */
-    public static final VersionRange RELEASED = new VersionRange(V4, V5);
+    public static final VersionRange RELEASED = new VersionRange(V4, V6);
 
     /** The version after the newest released one. It exists so that tests can upgrade a cluster of this release. */
     public static final int TEST_ONLY = RELEASED.newest() + 1;
@@ -38,7 +41,7 @@ public final class ClusterVersion {
      * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
      * Protocol version n includes the requests and the ring format of cluster version n.
      */
-    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V4, V5);
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V4, V6);
 
     private ClusterVersion() {}
 
