@@ -15,7 +15,7 @@
 {{- define "murmur.securityMode" -}}
 {{- $mode := .Values.security.mode }}
 {{- if kindIs "invalid" $mode }}
-  {{- fail "security.mode is not set; if you used --reuse-values, which omits the defaults of a newer chart, use --reset-then-reuse-values instead" }}
+  {{- fail "security.mode is not set; set it to on, optional or off" }}
 {{- end }}
 {{- get (dict "true" "on" "false" "off") (toString $mode) | default $mode }}
 {{- end }}

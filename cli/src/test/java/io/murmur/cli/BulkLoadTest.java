@@ -22,7 +22,6 @@ import io.murmur.migration.load.SavedPages;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.TestCluster;
 import io.murmur.protocol.ClientRequest.BulkEntry;
 import io.murmur.redis.rdb.RedisValue;
@@ -78,24 +77,6 @@ class BulkLoadTest {
 
     @Test
     void keepsValuesAndExactExpiryTimes() throws Exception {
-        assertLoadsExactly(client, redis);
-    }
-
-    @Test
-    void keepsValuesAndExactExpiryTimesBeforeVersion5(@TempDir Path folder) throws Exception {
-        try (TestCluster old = TestCluster.formedAndStopped(folder, Map.of(), "a")) {
-            old.setStoredVersion("a", ClusterVersion.V4);
-            old.start("a");
-            old.awaitConnected();
-            try (MurmurClient oldClient = old.client();
-                    RespClient oldRedis = new RespClient(old.node("a").respPort())) {
-                assertLoadsExactly(oldClient, oldRedis);
-                assertThat(root(oldClient, "medium").inlineBytes()).isZero();
-            }
-        }
-    }
-
-    private static void assertLoadsExactly(MurmurClient client, RespClient redis) throws Exception {
         redis.run("FLUSHDB");
         redis.run("MSET absent old expired old");
         List<RedisKeyState> states = new ArrayList<>(List.of(

@@ -90,7 +90,7 @@ public interface MurmurClient extends AutoCloseable {
     /**
      * Runs a function as one transaction, and returns its result. The operations on its {@link TransactionContext} are
      * strictly serializable: they take effect together, at one instant before this method returns. They are applied
-     * exactly once, even if a node fails during the commit. Needs cluster version 5.
+     * exactly once, even if a node fails during the commit.
      *
      * <p>The function runs on the calling thread, and holds no locks. It runs again if another writer has changed
      * something that it has read, so it should have no side effects. A run that is discarded may have seen values of

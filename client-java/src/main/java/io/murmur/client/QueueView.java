@@ -14,7 +14,6 @@ import java.util.Optional;
  *
  * <p>Redis clients see a stream with the consumer group {@code workers}, whose entries have the field {@code body}.
  * {@link #size} includes the messages that are delayed or in flight. A queue does not inherit its cache's default TTL.
- * Delays and dead letters require cluster version 5.
  *
  * <p>Share one view among threads: it combines their concurrent calls of {@code send}, {@code receive} and
  * {@code acknowledge} into fewer requests. A call may first wait for the previous request, for at most 5 % of its

@@ -10,7 +10,6 @@ import static io.murmur.docker.Kubernetes.pods;
 import static io.murmur.docker.Kubernetes.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.fixtures.Await;
 import io.murmur.fixtures.PreviousRelease;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.security.SecretHash;
@@ -51,7 +50,8 @@ class KubernetesUpgradeTest {
         Shell.run(List.of("bash", "-c", "git -C .. archive " + commit + ":docker chart | tar -x -C " + folder));
         Kubernetes.start(oldImage, IMAGE);
         createSecrets("old-java", "new-java", "jedis", "lettuce");
-        helm("install murmur " + folder + "/chart --set " + VALUES + oldImage.split(":", -1)[1]);
+        helm("install murmur " + folder + "/chart --set networkPolicy.enabled=false," + VALUES
+                + oldImage.split(":", -1)[1]);
         LoadPod oldJava = new LoadPod("old-java", oldImage, "old-java", "java");
         LoadPod newJava = new LoadPod("new-java", IMAGE, "new-java", "java");
         logInOnTheOldNodes("lettuce");
@@ -69,7 +69,6 @@ class KubernetesUpgradeTest {
                 .contains("cluster version " + ClusterVersion.SUPPORTED.newest() + " is finalized");
 
         loads.forEach(LoadPod::awaitProgress);
-        // The next restart moves the Redis clients to the cluster-mode port.
         helm("upgrade murmur chart --reuse-values --set podAnnotations.restarted=once");
         loads.forEach(LoadPod::awaitProgress);
         assertThat(loads).allSatisfy(LoadPod::stopAndVerify);
@@ -84,20 +83,15 @@ class KubernetesUpgradeTest {
     }
 
     /**
-     * Waits until the old nodes have cached a user's password, because a check on half a core can outlast a Redis
-     * client's first connection. Jedis' constructor waits only 2 s. Release 0.2.0-rc.1 disconnects the client after
-     * 10 s, but completes the check. The upgraded nodes start with empty caches.
+     * Makes the old nodes cache a user's password, because a check on half a core can outlast a Redis
+     * client's first connection. Jedis' constructor waits only 2 s. The upgraded nodes start with empty caches.
      */
     private static void logInOnTheOldNodes(String user) {
         for (String node : pods("metadata.name")) {
             String ping = "kubectl exec new-java -- env MURMUR_PASSWORD=" + password(user)
                     + " murmur shell -c PING --user " + user + " --tls-trust " + PodLoad.LOGIN + "/ca.crt --host "
                     + node + ".murmur-nodes.default.svc.cluster.local";
-            Await.until(node + " has checked the password of " + user, () -> {
-                Shell.Outcome outcome = attempt(ping);
-                return !outcome.output().contains("connection closed by the server")
-                        && outcome.orFail().contains("PONG");
-            });
+            assertThat(run(ping)).contains("PONG");
         }
     }
 
@@ -109,8 +103,7 @@ class KubernetesUpgradeTest {
         assertThat(attempt("helm upgrade murmur chart --set image.tag=" + IMAGE_TAG)
                         .output())
                 .contains("set security.tlsSecret=tls");
-        assertThat(attempt("helm upgrade murmur chart --reuse-values").output()).contains("--reset-then-reuse-values");
-        assertThat(attempt("helm upgrade murmur chart --reset-then-reuse-values")
+        assertThat(attempt("helm upgrade murmur chart --reset-then-reuse-values --set networkPolicy.enabled=true")
                         .output())
                 .contains("this upgrade adds a NetworkPolicy");
     }

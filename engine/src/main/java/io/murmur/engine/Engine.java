@@ -77,7 +77,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,7 +105,6 @@ public final class Engine implements Receiver {
     private final ClockMonitor clocks;
     private final Clock clock;
     private final ReplicaStore store;
-    private final RandomGenerator logSalts;
     private final List<EngineShard> shards = new ArrayList<>();
     private final ShardRouter router;
     private final KeyCountEstimator keyCountEstimator;
@@ -198,15 +196,8 @@ public final class Engine implements Receiver {
         this.ring = storedRing;
         store.setExpiryCutoff(this::expiryCutoffMillis);
         store.setGrowthRule(DataGrowth::grows);
-        this.logSalts = new SplittableRandom(environment.control().random().nextLong());
-        selectFileFormats(ring());
-    }
-
-    /** Lets the store write the formats of the ring's cluster version. */
-    private void selectFileFormats(@Nullable Ring current) {
-        if (current != null && current.version() >= ClusterVersion.V5) {
-            store.recycleLogSegments(logSalts);
-        }
+        store.recycleLogSegments(
+                new SplittableRandom(environment.control().random().nextLong()));
     }
 
     /** Returns the time before which compaction may drop expired values. */
@@ -457,7 +448,6 @@ public final class Engine implements Receiver {
             shard.loop().run(shard::ringChanged);
         }
         clocks.ringChanged(rings.current());
-        selectFileFormats(rings.current());
     }
 
     /** Bootstraps a partition on its shard, and runs the callback on the control thread. */

@@ -3,7 +3,6 @@ package io.murmur.engine;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
@@ -35,7 +34,6 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -156,9 +154,6 @@ public final class Membership {
     private final NodeIdentities identities;
     private @Nullable Gossiper gossiper;
 
-    /** The cluster-mode ports of this node, until it adopts its first ring. */
-    private @Nullable ClusterModePorts unpublishedPorts;
-
     private long startedNanos;
     private final Set<NodeId> previousMembers = new LinkedHashSet<>();
     private @Nullable Ring previousRing;
@@ -242,7 +237,6 @@ public final class Membership {
     public void start(Function<Member, EndpointAttributes> attributes) throws IOException {
         Member self = settings.self();
         EndpointAttributes initial = attributes.apply(self);
-        unpublishedPorts = initial.clusterMode();
         gossiper = new Gossiper(
                 new GossipEnvironment(
                         environment.clock(),
@@ -251,8 +245,7 @@ public final class Membership {
                         environment.random(),
                         this::contacts),
                 settings.gossip(),
-                new EndpointState(
-                        new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), initial.withClusterMode(null)),
+                new EndpointState(new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), initial),
                 new GossipHandler());
         // Register first, so that the shards switch to a new ring before bootstrapping starts for it.
         consensus.onAdopted(this::adopted);
@@ -368,29 +361,8 @@ public final class Membership {
         wasMember |= isMember(ring.members(), self);
         ring.fenced().forEach(node -> convicted.add(node.id()));
         listener.adopted(ring);
-        publishClusterModePorts(ring);
         forgetRemovedNodes(ring);
         startJoin(ring);
-    }
-
-    /**
-     * Adds the cluster-mode ports to gossip if all nodes of this process's first ring can decode them. Contacts the other
-     * nodes immediately, because a Redis client may keep the first slot map that it gets from a new cluster.
-     *
-     * <p>A running node never changes its address in the slot map, because Lettuce would close its connection to the old
-     * address and fail the commands in flight.
-     */
-    private void publishClusterModePorts(Ring ring) {
-        ClusterModePorts ports = unpublishedPorts;
-        unpublishedPorts = null;
-        if (ports != null && ring.version() >= ClusterVersion.V5) {
-            gossiper().update(attributes -> attributes.withClusterMode(ports));
-            ring.participants().stream()
-                    .map(Member::id)
-                    .filter(node ->
-                            !node.equals(settings.self().id()) && gossiper().isAlive(node))
-                    .forEach(gossiper()::contact);
-        }
     }
 
     private static boolean isMember(Collection<Member> members, NodeId node) {

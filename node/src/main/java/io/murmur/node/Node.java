@@ -428,11 +428,7 @@ public final class Node implements NodeView, AutoCloseable {
 
     private NodeKeyEvents publishKeyEvents(Channels channels, String redisCache) {
         NodeKeyEvents events = new NodeKeyEvents(
-                channels,
-                engine::ring,
-                caches,
-                redisCache,
-                Boolean.parseBoolean(fixedSetting(Setting.RESP_CACHE_BY_PREFIX)));
+                channels, caches, redisCache, Boolean.parseBoolean(fixedSetting(Setting.RESP_CACHE_BY_PREFIX)));
         shards().forEach(shard -> shard.loop().execute(() -> {
             shard.cache().expiries().setListener(events::expired);
             shard.sweeper().setListener(events::elementsExpired);

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Starts a node on the data directory of an unpublished build. */
+/** Starts a node on the data directory of a cluster version that is no longer supported. */
 class OldDataDirectoryTest {
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3})
+    @ValueSource(ints = {3, 4})
     void rejectsDirectoryWithoutChangingIt(int version, @TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of(), "a")) {
             Path data = folder.resolve("a");

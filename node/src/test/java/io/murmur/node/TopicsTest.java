@@ -18,7 +18,6 @@ import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
 import io.murmur.model.Limits;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.pubsub.ChannelFilter;
@@ -368,21 +367,12 @@ class TopicsTest {
     }
 
     @Test
-    void worksWithoutARedisPortOnceTheUpgradeIsFinalized(@TempDir Path folder) throws Exception {
+    void worksWithoutARedisPort(@TempDir Path folder) throws Exception {
         try (TestCluster single = TestCluster.formedAndStopped(folder, Map.of("resp.enabled", "false"), "c")) {
-            single.setStoredVersion("c", ClusterVersion.V4);
-            Node node = single.start("c");
+            single.start("c");
             single.awaitConnected();
             try (MurmurClient other = single.client()) {
                 Topic<String> news = other.topic("news", Codec.string());
-                assertThatThrownBy(() -> news.publish("1")).hasMessageContaining("murmur upgrade finalize");
-                assertThatThrownBy(() -> news.subscribe(events))
-                        .isInstanceOf(InvalidRequestException.class)
-                        .hasMessageContaining("needs cluster version 5");
-
-                CompletableFuture<String> finalized = new CompletableFuture<>();
-                node.engine().finalizeUpgrade((ring, reason) -> finalized.complete(String.valueOf(reason)));
-                assertThat(finalized.join()).isEqualTo("null");
                 other.alterCache("default", CacheOptions.defaults().keyspaceEvents(""));
                 other.alterCache("default", CacheOptions.defaults().keyspaceEvents("E$"));
                 other.topics("*", Codec.string()).subscribe(events);

@@ -106,8 +106,8 @@ class BackupCreateCommandTest {
                 requests.contains("a snapshots")
                         ? laterRing
                         : needsAAndC
-                                ? "{'clusterVersion': 4, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
-                                : "{'clusterVersion': 4, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
+                                ? "{'clusterVersion': 5, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
+                                : "{'clusterVersion': 5, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
             case "snapshots", "renew" -> "{'id': '1', 'files': [" + file("1.mapdb") + ", " + file("1.facts") + "]}";
             case "1.mapdb", "1.facts" ->
                 !exchange.getRequestURI().getQuery().equals("from=0")
@@ -217,7 +217,7 @@ class BackupCreateCommandTest {
     @Test
     void slowSnapshotsSucceedIfRingIsUnchanged() throws IOException {
         cleanupDelay = Duration.ZERO;
-        laterRing = "{'clusterVersion': 4, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
+        laterRing = "{'clusterVersion': 5, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
 
         assertThat(create()).as(out.toString()).isZero();
     }

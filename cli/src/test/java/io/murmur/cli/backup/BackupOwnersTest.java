@@ -57,7 +57,7 @@ class BackupOwnersTest {
         Backup backup = new Backup(
                 "now",
                 "murmur",
-                ClusterVersion.V4,
+                ClusterVersion.V5,
                 List.of(),
                 JsonNodeFactory.instance.arrayNode().add(cache),
                 owners(),

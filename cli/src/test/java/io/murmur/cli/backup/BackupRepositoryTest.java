@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +37,7 @@ class BackupRepositoryTest {
         return new Backup(
                 Backup.nameAt(Instant.ofEpochSecond(second)),
                 "murmur",
-                ClusterVersion.V4,
+                4, // older than any version at which a node of this build can run
                 List.of(new SavedFile(file, 2, 0)),
                 JsonNodeFactory.instance.arrayNode(),
                 new BackupOwners(List.of()),

@@ -19,7 +19,7 @@ class RingFilesTest {
     void writesReleasedFormats() {
         NodeId node = new NodeId(1, 2);
         Ring ring = new Ring(3, 1, 2, List.of(new Member(node, "n", "h", 7000, "r", "z", 4)), List.of(List.of(node)))
-                .withVersion(ClusterVersion.V4);
+                .withVersion(ClusterVersion.V5);
         ByteArrayOutputStream files = new ByteArrayOutputStream();
         files.writeBytes(RingFiles.ring(ring));
         files.writeBytes(RingFiles.vote(Vote.none(3).accept(new Ballot(6, node), ring)));
@@ -27,8 +27,8 @@ class RingFilesTest {
         files.writeBytes(RingFiles.pledge(new VersionPledge(8, 9)));
 
         assertThat(Base64.getEncoder().encodeToString(files.toByteArray()))
-                .isEqualTo("BQQAAAAAAAAAAAAAAAAAAAAAAwECAQAAAAAAAAABAAAAAAAAAAIBbgFo2DYBcgF6BAEAAQAAAAAAAAAB"
-                        + "AAAAAAAAAAIGAAAAAAUDBgAAAAAAAAABAAAAAAAAAAIBBgAAAAAAAAABAAAAAAAAAAIEAAAAAAAAAAAA"
+                .isEqualTo("BQUAAAAAAAAAAAAAAAAAAAAAAwECAQAAAAAAAAABAAAAAAAAAAIBbgFo2DYBcgF6BAEAAQAAAAAAAAAB"
+                        + "AAAAAAAAAAIGAAAAAAUDBgAAAAAAAAABAAAAAAAAAAIBBgAAAAAAAAABAAAAAAAAAAIFAAAAAAAAAAAA"
                         + "AAAAAAAAAAMBAgEAAAAAAAAAAQAAAAAAAAACAW4BaNg2AXIBegQBAAEAAAAAAAAAAQAAAAAAAAACBgAA"
                         + "AAAFBwUICQ==");
     }

@@ -60,7 +60,7 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         EXPIRED_STUB(17, Group.INTERNAL),
         /** An {@linkplain Cell#evictionTombstoneExpiry eviction tombstone}. */
         EVICTED(18, Group.INTERNAL),
-        /** A large string. Since cluster version 5. */
+        /** A large string. */
         PAGED_STRING(19, Group.ROOT);
 
         private static final @Nullable Kind[] BY_CODE = new @Nullable Kind[1 << KIND_BITS];

@@ -1,7 +1,6 @@
 package io.murmur.protocol;
 
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 
 /**
  * A linearizable read-modify-write operation on one key. Values are compared by kind and bytes. TTLs have the same
@@ -15,13 +14,6 @@ public sealed interface AtomicOperation {
      * absent or holds a placeholder, so a loaded value never inherits the TTL of its load lease.
      */
     long TTL_KEEP = -2;
-
-    /** Returns the oldest supported cluster version that has this type of operation. */
-    default int sinceVersion() {
-        return this instanceof DowngradeLease || this instanceof SetRate || this instanceof GetRate
-                ? ClusterVersion.V5
-                : ClusterVersion.V4;
-    }
 
     /**
      * An operation on a lock, a semaphore or a rate limiter. A lock is a semaphore with one permit. The package

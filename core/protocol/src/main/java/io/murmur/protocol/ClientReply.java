@@ -6,7 +6,6 @@ import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.pubsub.Delivery;
 import java.util.Collections;
@@ -38,13 +37,6 @@ public sealed interface ClientReply extends Message.Reply {
      * @param trace the request's trace, or null if none was requested or no replica was contacted
      */
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
-
-        @Override
-        public int sinceVersion() {
-            return result instanceof Committed || result instanceof Conflict || result instanceof PubSubResult
-                    ? ClusterVersion.V5
-                    : ClusterVersion.V4;
-        }
 
         /** Creates a reply without a trace. */
         public One(long id, long epoch, Result result) {

@@ -6,7 +6,6 @@ import io.murmur.model.Limits;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.pubsub.TopicMessage;
 import java.util.List;
@@ -273,11 +272,6 @@ public sealed interface ClientRequest extends Message.Request {
         public List<Key> orderingKeys() {
             return keys();
         }
-
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V5;
-        }
     }
 
     /** Deletes up to {@link #MAX_BATCH} keys independently. See {@link PutAll} for the parameters. */
@@ -352,11 +346,6 @@ public sealed interface ClientRequest extends Message.Request {
         }
 
         @Override
-        public int sinceVersion() {
-            return operation.sinceVersion();
-        }
-
-        @Override
         public List<Key> orderingKeys() {
             return List.of(key);
         }
@@ -382,11 +371,6 @@ public sealed interface ClientRequest extends Message.Request {
         @Override
         public List<Key> orderingKeys() {
             return List.of(key);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return operation.type().sinceVersion();
         }
     }
 
@@ -423,11 +407,6 @@ public sealed interface ClientRequest extends Message.Request {
         @Override
         public List<Key> orderingKeys() {
             return steps.stream().map(step -> step.request().key()).toList();
-        }
-
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V5;
         }
     }
 
@@ -475,11 +454,6 @@ public sealed interface ClientRequest extends Message.Request {
         @Override
         public List<Key> orderingKeys() {
             return List.of(key());
-        }
-
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V5;
         }
     }
 
@@ -598,11 +572,6 @@ public sealed interface ClientRequest extends Message.Request {
 
         /** The longest time that a node delays its reply. A node that shuts down first answers all requests. */
         int MAX_WAIT_MILLIS = 250;
-
-        @Override
-        default int sinceVersion() {
-            return ClusterVersion.V5;
-        }
     }
 
     /**

@@ -27,11 +27,11 @@ public interface Message {
     }
 
     /**
-     * Returns the oldest {@link ClusterVersion}, or client protocol version, that includes everything in this message.
+     * Returns the oldest supported {@link ClusterVersion}, or client protocol version, that includes everything in this message.
      * Override it in each message that a later version adds or extends.
      */
     default int sinceVersion() {
-        return ClusterVersion.V4;
+        return ClusterVersion.V5;
     }
 
     /** A message that expects a reply before a deadline. */

@@ -1,6 +1,5 @@
 package io.murmur.protocol;
 
-import io.murmur.model.ring.ClusterVersion;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -18,9 +17,6 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
 
     /** Maximum {@linkplain ViewElement#totalBytes size} of the elements of one operation or result. */
     public static final int MAX_BYTES = 15 << 20;
-
-    /** Maximum number of messages that one operation can receive from a node of cluster version 4. */
-    public static final int MAX_RECEIVED_IN_V4 = 100;
 
     /** The longest wait of a {@linkplain Opcode#isAwait long poll}. */
     public static final int MAX_WAIT_MILLIS = 1000;
@@ -136,7 +132,7 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
         /** Delivers messages. Parameters: count, visibility timeout. */
         QUEUE_RECEIVE(Structure.QUEUE, Access.READ_WRITE, 2),
         /**
-         * Removes the messages whose deliveries are current, and returns their number. Since cluster version 5, the
+         * Removes the messages whose deliveries are current, and returns their number. The
          * result also has an element for each other delivery, whose number is its index.
          */
         QUEUE_ACKNOWLEDGE(Structure.QUEUE, Access.WRITE, 0),
@@ -263,11 +259,6 @@ public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> 
 
         public int parameterCount() {
             return parameterCount;
-        }
-
-        /** Returns the oldest supported cluster version that has this operation. */
-        public int sinceVersion() {
-            return compareTo(QUEUE_RELEASE) <= 0 ? ClusterVersion.V4 : ClusterVersion.V5;
         }
     }
 

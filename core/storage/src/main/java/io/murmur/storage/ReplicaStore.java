@@ -245,8 +245,7 @@ public final class ReplicaStore implements AutoCloseable {
     }
 
     /**
-     * Lets the commit log reuse the files of old segments. Release 0.2.0-rc.1 cannot read the segments that are written
-     * from then on. Thread-safe.
+     * Lets the commit log reuse the files of old segments. Thread-safe.
      *
      * @param salts a generator that only the store uses, and whose numbers clients cannot predict
      */

@@ -85,7 +85,7 @@ final class CrashScenario {
     void run() throws IOException {
         for (int run = 0; run < RUNS; run++) {
             open();
-            // The first runs of some seeds write the log as before an upgrade.
+            // The first runs of some seeds write the log without reusing files.
             if (run >= seed % 3) {
                 opened().recycleLogSegments(random);
             }

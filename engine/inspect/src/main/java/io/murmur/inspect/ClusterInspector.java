@@ -9,7 +9,6 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.io.IOException;
@@ -163,7 +162,7 @@ public final class ClusterInspector {
                     String label = replies.containsKey(member.name())
                             ? member.name() + " (" + member.id().abbreviated() + ")"
                             : member.name();
-                    replies.put(label, call(name, query -> send(ring, member.id(), query)));
+                    replies.put(label, call(name, query -> send(member.id(), query)));
                 }
             }
         }
@@ -181,10 +180,7 @@ public final class ClusterInspector {
                         TimeUnit.MILLISECONDS);
     }
 
-    private CompletableFuture<InspectMessage> send(Ring ring, NodeId node, InspectMessage.Query query) {
-        if (ring.version() < query.sinceVersion()) {
-            return failed(query, ClusterVersion.notFinalized("asking other nodes", query.sinceVersion()));
-        }
+    private CompletableFuture<InspectMessage> send(NodeId node, InspectMessage.Query query) {
         CompletableFuture<InspectMessage> reply = new CompletableFuture<>();
         pending.put(query.id(), reply);
         reply.thenRun(() -> pending.remove(query.id()));

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -40,7 +39,7 @@ class ClusterInspectorTest {
     private final List<String> computedOn = new ArrayList<>();
     private final List<InspectMessage> sent = new ArrayList<>();
     private UnaryOperator<InspectMessage> inTransit = message -> message;
-    private @Nullable Ring ring = RingPlanner.first(16, 3, MEMBERS).withVersion(ClusterVersion.V5);
+    private @Nullable Ring ring = RingPlanner.first(16, 3, MEMBERS);
     private Duration timeout = Duration.ofMinutes(1);
     private long nanos;
 
@@ -189,17 +188,6 @@ class ClusterInspectorTest {
         ask("a").join();
 
         assertThat(computedOn).hasSize(6);
-    }
-
-    @Test
-    void sendsNothingBeforeTheUpgradeIsFinalized() {
-        ring = RingPlanner.first(16, 3, MEMBERS).withVersion(ClusterVersion.V4);
-
-        JsonNode response = ask("a").join();
-
-        assertThat(sent).isEmpty();
-        assertThat(response.path("words").asText()).isEqualTo("a");
-        assertThat(reasons(response)).hasSize(2).allMatch(reason -> reason.contains("murmur upgrade finalize"));
     }
 
     @Test

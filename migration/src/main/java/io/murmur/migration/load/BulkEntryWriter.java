@@ -22,7 +22,6 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest.BulkEntry;
@@ -49,8 +48,7 @@ import org.jspecify.annotations.Nullable;
  * key may be written only once between two calls of {@link #finish}. Expiry times are in milliseconds of the cluster
  * time, or {@link Cell#NEVER}. Not thread-safe.
  *
- * <p>Most entries are written in batches. Large collections are uploaded. Entries with tags are written one by one,
- * as are all entries before cluster version 5.
+ * <p>Most entries are written in batches. Large collections are uploaded. Entries with tags are written one by one.
  */
 public final class BulkEntryWriter {
 
@@ -174,7 +172,7 @@ public final class BulkEntryWriter {
     private void write(BulkEntry entry, SavedPages pages, String... tags) throws IOException, InterruptedException {
         Key key = entry.key();
         BulkOperations cache = cache(key.cache());
-        boolean isBatched = tags.length == 0 && cache.ring().version() >= ClusterVersion.V5;
+        boolean isBatched = tags.length == 0;
         StoredRoot root = entry.value().isPaged() ? StoredRoot.of(entry.value()) : null;
         if (root == null && isBatched) {
             addToBatch(entry);

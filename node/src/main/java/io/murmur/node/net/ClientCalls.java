@@ -3,10 +3,7 @@ package io.murmur.node.net;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitRecorder;
-import io.murmur.datatypes.operation.PagedStringReplies;
 import io.murmur.engine.Receiver;
-import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -321,10 +318,6 @@ final class ClientCalls {
 
     /** Returns a reply that the client can decode, although the cluster may have a newer version than its protocol. */
     private ClientReply inClientProtocol(ClientReply reply) {
-        if (protocol < ClusterVersion.V5 && PagedStringReplies.hasRoot(reply)) {
-            // Such a client then reports a value that only Redis clients can read.
-            return PagedStringReplies.withRootsAs(new TypedValue(TypedValue.Kind.PAGED_LIST, new byte[0]), reply);
-        }
         return reply instanceof ClientReply.RingReply m && m.sinceVersion() > protocol
                 ? new ClientReply.RingReply(
                         m.id(), m.epoch(), m.ring().withVersion(protocol), m.wallMillis(), m.leadMillis())

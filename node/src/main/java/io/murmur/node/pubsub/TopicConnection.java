@@ -2,7 +2,6 @@ package io.murmur.node.pubsub;
 
 import com.google.common.hash.Hashing;
 import io.murmur.cluster.message.Publication;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Deliveries;
@@ -67,9 +66,7 @@ public final class TopicConnection {
         Ring ring = backend.ring();
         long epoch = ring == null ? 0 : ring.epoch();
         Consumer<Result> callback = result -> reply.accept(new ClientReply.One(request.id(), epoch, result));
-        if (ring != null && ring.version() < ClusterVersion.V5) {
-            callback.accept(badRequest(ClusterVersion.notFinalized("publish/subscribe from Java", ClusterVersion.V5)));
-        } else if (!backend.isParticipant()) {
+        if (!backend.isParticipant()) {
             close();
             callback.accept(UNAVAILABLE);
         } else {

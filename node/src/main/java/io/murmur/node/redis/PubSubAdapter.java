@@ -4,7 +4,6 @@ import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.Publication;
 import io.murmur.engine.Engine;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.net.ShardLinks;
@@ -73,8 +72,7 @@ public final class PubSubAdapter implements PubSubBackend, TopicBackend {
 
     private void tick() {
         Ring ring = engine.ring();
-        // A node of version 4 would disconnect its subscribers when a stream without messages times out.
-        if (ring != null && ring.version() >= ClusterVersion.V5) {
+        if (ring != null) {
             sender.openStreams();
             monitor.tick(peers());
         }

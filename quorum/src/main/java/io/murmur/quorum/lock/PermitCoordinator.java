@@ -9,7 +9,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.DowngradeLease;
@@ -70,9 +69,6 @@ public final class PermitCoordinator {
         Failure rejection;
         if (!Permits.isValid(key, operation) || !request.level().equals(Consistency.SERIAL)) {
             rejection = new Failure.BadRequest("invalid key or parameters: " + operation + " on " + key);
-        } else if (ring.version() < Permits.requiredVersion(operation)) {
-            rejection = new Failure.BadRequest(
-                    ClusterVersion.notFinalized("this operation on " + key, Permits.requiredVersion(operation)));
         } else {
             rejection = context.rejection(key, cache);
         }

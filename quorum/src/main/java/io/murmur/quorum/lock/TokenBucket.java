@@ -28,7 +28,7 @@ final class TokenBucket {
 
     private static final byte FORMAT = 1;
 
-    /** The format of a record whose rate is pinned, since cluster version 5. Such a record does not expire. */
+    /** The format of a record whose rate is pinned. Such a record does not expire. */
     private static final byte PINNED_FORMAT = 2;
 
     /**

@@ -4,7 +4,6 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import java.time.Duration;
@@ -135,8 +134,7 @@ final class CasTimer {
     /** Returns the priority of a reservation after a conflict, or null while backing off is likely to be enough. */
     @Nullable
     Version priority() {
-        boolean isSupported = context.environment().ring().current().version() >= ClusterVersion.V5;
-        return conflicts >= CONFLICTS_BEFORE_RESERVATION && isSupported ? firstPreempted : null;
+        return conflicts >= CONFLICTS_BEFORE_RESERVATION ? firstPreempted : null;
     }
 
     /** Returns a delay, raised on slow nodes so that a competitor can complete both phases. */

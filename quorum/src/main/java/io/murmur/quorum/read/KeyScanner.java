@@ -9,8 +9,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
-import io.murmur.model.Slots;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -49,11 +47,6 @@ public final class KeyScanner {
 
     /** Maximum number of consecutive queries for one page. */
     private static final int MAX_QUERIES = 3;
-
-    /** Maximum number of partitions in a query while each needs its own request. */
-    private static final int MAX_PARTITIONS_BEFORE_V5 = 16;
-    /** The same for a listing of a small slot range, since callers list up to 16 such ranges concurrently. */
-    private static final int MAX_PARTITIONS_OF_RANGE_BEFORE_V5 = 4;
 
     /** Maximum number of keys that one listing reads at a time. */
     private static final int MAX_CONCURRENT_READS = 128;
@@ -158,11 +151,7 @@ public final class KeyScanner {
         /** Lists the next {@code width} partitions. */
         void query(int width) {
             Ring ring = environment.ring().current();
-            int maxBeforeV5 = rest.last() - rest.first() < Slots.COUNT / 16
-                    ? MAX_PARTITIONS_OF_RANGE_BEFORE_V5
-                    : MAX_PARTITIONS_BEFORE_V5;
-            List<Integer> partitions =
-                    ring.partitionsOf(rest, ring.version() < ClusterVersion.V5 ? Math.min(width, maxBeforeV5) : width);
+            List<Integer> partitions = ring.partitionsOf(rest, width);
             if (partitions.isEmpty()) {
                 removeAbsent(0);
                 return;
@@ -357,10 +346,8 @@ public final class KeyScanner {
                 complete();
                 return;
             }
-            boolean isBeforeV5 = environment.ring().current().version() < ClusterVersion.V5;
-            List<Integer> next = isBeforeV5 ? rest.subList(0, Math.min(rest.size(), MAX_PARTITIONS_BEFORE_V5)) : rest;
-            List<Integer> partitions = List.copyOf(next);
-            next.clear();
+            List<Integer> partitions = List.copyOf(rest);
+            rest.clear();
             long wallMillis = environment.clock().wallMillis();
             long deadlineNanos = context.now() + timeoutNanos;
             new PartitionQuery<SyncReply.KeysCounted>(context, cache, level, partitions, deadlineNanos, call.waits()) {

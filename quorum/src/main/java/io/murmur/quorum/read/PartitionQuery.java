@@ -8,7 +8,6 @@ import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
@@ -185,12 +184,7 @@ abstract class PartitionQuery<R extends SyncReply.KeysReply> {
         });
         // The epoch must come from the ring that selected the replicas, which may no longer be the current one.
         Ring ring = pending.values().iterator().next().plan.ring();
-        int perRequest = ring.version() < ClusterVersion.V5 ? 1 : ring.partitions();
-        byNode.forEach((node, all) -> {
-            for (int from = 0; from < all.size(); from += perRequest) {
-                send(ring, node, all.subList(from, Math.min(all.size(), from + perRequest)));
-            }
-        });
+        byNode.forEach((node, requested) -> send(ring, node, requested));
     }
 
     private void send(Ring ring, NodeId node, List<Integer> requested) {

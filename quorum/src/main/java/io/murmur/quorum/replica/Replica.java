@@ -26,7 +26,6 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.Failure;
@@ -406,10 +405,7 @@ public final class Replica {
         long forgotten = Math.max(recentWrites.forgottenTimestamp(), acceptor.floor(key.slot()));
         Version since = prepare.since();
         PeerReply.AcknowledgedCells acknowledged = null;
-        if (since != null
-                && prepare.ballot().isAfter(since)
-                && since.timestamp() > forgotten
-                && ring.current().version() >= ClusterVersion.V5) {
+        if (since != null && prepare.ballot().isAfter(since) && since.timestamp() > forgotten) {
             acknowledged = acknowledgedCells(key, since, held, links);
         }
         List<Version> retried = new ArrayList<>();

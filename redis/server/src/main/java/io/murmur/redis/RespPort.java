@@ -207,10 +207,7 @@ public final class RespPort implements RespServer.Host {
                 .put(
                         CommandFamily.STREAM,
                         new StreamCommands(
-                                keys,
-                                waiters,
-                                node.profile().limits().maxFlatBytes(),
-                                () -> backend.data().ring().version()))
+                                keys, waiters, node.profile().limits().maxFlatBytes()))
                 .putAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()))
                 .build();
     }

@@ -797,14 +797,6 @@ enum Mutant {
         }
     },
 
-    /** Segments are salted while the node may still be rolled back to a release that cannot read them. */
-    RECYCLE_BEFORE_UPGRADE("LogVersionTest#writesNoSaltBeforeVersionFive") {
-        @Override
-        void onOpen(ReplicaStore store) {
-            store.recycleLogSegments(() -> -1);
-        }
-    },
-
     /** Spare commit log files are not deleted, even if a write needs their space. */
     KEEP_SPARE_SEGMENTS("RecycledLogTest#sparesAreDeletedInsteadOfRejectingAWrite") {
         @Override
@@ -1878,16 +1870,15 @@ enum Mutant {
     /** A root carries no fallback while it needs pages that only one region has. */
     SKIP_FALLBACK("RegionalPagesTest#collectionReturnsToItsLastCompleteState") {
         @Override
-        Ring mutatePageRing(Ring ring) {
-            return ring.withVersion(ClusterVersion.V4);
-        }
-    },
-
-    /** A string is converted to pages while nodes of the previous release may be running. */
-    PAGE_STRINGS_BEFORE_UPGRADE("PagedStringRulesTest#stringStaysFlatUntilTheUpgradeIsFinalized") {
-        @Override
-        Ring mutatePageRing(Ring ring) {
-            return ring.withVersion(ClusterVersion.V5);
+        <R> UpdateFunction<R> mutatePagedChange(UpdateFunction<R> function) {
+            return (UpdateFunction.OfCell<R>) (cell, wallMillis) -> {
+                UpdateFunction.Update<R> update = function.applyToCell(cell, wallMillis);
+                return update instanceof UpdateFunction.Update.Put<R> put
+                                && put.value().isPaged()
+                        ? new UpdateFunction.Update.Put<>(
+                                StoredRoot.of(put.value()).withFallback(null), put.expiresAtMillis(), put.result())
+                        : update;
+            };
         }
     },
 

@@ -15,7 +15,6 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -175,17 +174,6 @@ class KeyCountsAndPatternsTest {
         cluster.catchUp(A, position, received);
         assertThat(received).isEqualTo(keys);
         assertThat(cluster.takeRequestCount("Heads")).isLessThan(150);
-    }
-
-    @Test
-    void queriesEachPartitionSeparatelyUntilTheUpgradeIsFinalized() {
-        Cluster cluster = new Cluster(Mutant.NONE, RING.withVersion(ClusterVersion.V4));
-        List<Key> keys = cluster.fill(14);
-
-        assertThat(cluster.listAll(64)).isEqualTo(keys);
-        assertThat(cluster.takeRequestCount("Heads")).isEqualTo(2 * 16);
-        assertThat(cluster.count()).isEqualTo(14);
-        assertThat(cluster.takeRequestCount("CountKeys")).isEqualTo(2 * 16);
     }
 
     @Test

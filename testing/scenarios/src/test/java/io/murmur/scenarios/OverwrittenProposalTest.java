@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -64,14 +63,6 @@ class OverwrittenProposalTest {
                     .as("seed %d", seed)
                     .isInstanceOf(Verdict.Linearizable.class);
         }
-    }
-
-    @Test
-    void previousClusterVersionLeavesOutcomesUnknown() {
-        Run run = new Run(1, Mutant.NONE, ring(3).withVersion(ClusterVersion.V4), Faults.NONE);
-
-        assertThat(run.failedAppends()).isNotEmpty();
-        assertThat(run.verdict()).isInstanceOf(Verdict.Linearizable.class);
     }
 
     @Test

@@ -25,7 +25,6 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.scenarios.CheckedLists.Editor;
 import io.murmur.simulation.ChangeScenario;
-import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.Violation;
@@ -73,21 +72,6 @@ final class PagedCluster {
 
     /** Starts a cluster whose nodes decide their own rings if {@code isRecoverable}, so that it can lose a region. */
     PagedCluster(long seed, Mutant mutant, int regions, CacheSettings cache, boolean isRecoverable) {
-        this(seed, mutant, regions, cache, isRecoverable, UnaryOperator.identity());
-    }
-
-    /** Starts one region with an earlier cluster version. */
-    static PagedCluster withVersion(int version, Mutant mutant) {
-        return new PagedCluster(1, mutant, 1, ClusterScenario.CACHE, false, ring -> ring.withVersion(version));
-    }
-
-    private PagedCluster(
-            long seed,
-            Mutant mutant,
-            int regions,
-            CacheSettings cache,
-            boolean isRecoverable,
-            UnaryOperator<Ring> first) {
         List<Member> members = IntStream.range(0, 3 * regions)
                 .mapToObj(n ->
                         new Member(new NodeId(1, n + 1), "node" + n, "host" + n, 7000, "region" + n / 3, "zone", 1))
@@ -123,7 +107,7 @@ final class PagedCluster {
         lists = new CheckedLists(world);
         members.forEach(member -> world.addNode(member.id(), member.name()));
         if (!isRecoverable) {
-            world.publish(first.apply(RingPlanner.first(4, 3, members)));
+            world.publish(RingPlanner.first(4, 3, members));
         }
         world.startAll();
         if (isRecoverable) {

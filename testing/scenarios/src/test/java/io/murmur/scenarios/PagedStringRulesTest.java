@@ -7,11 +7,8 @@ import com.sun.management.ThreadMXBean;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.datatypes.collection.StringPages;
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.datatypes.page.Fallback;
-import io.murmur.datatypes.tree.CollectionId;
-import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -20,7 +17,6 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -72,18 +68,6 @@ class PagedStringRulesTest {
                 KEY,
                 pages -> (cell, now) -> new UpdateFunction.Update.Put<>(
                         Objects.requireNonNull(pages.upload(content)), Cell.NEVER, true));
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"NONE", "PAGE_STRINGS_BEFORE_UPGRADE"})
-    void stringStaysFlatUntilTheUpgradeIsFinalized(Mutant mutant) {
-        PagedCluster cluster = PagedCluster.withVersion(ClusterVersion.V4, mutant);
-        assertThat(write(cluster, 0, 500)).isEqualTo(mutant != Mutant.NONE);
-        if (mutant == Mutant.NONE) {
-            TypedValue root = new StringPages(new byte[0], TreeShape.TINY, new CollectionId(0, 0, 1)).root();
-            assertThat(List.of(upload(cluster, new byte[500]), cluster.put(writer(cluster), KEY, root, 0)))
-                    .allMatch(outcome -> outcome.toString().contains("needs cluster version 5"));
-        }
     }
 
     @ParameterizedTest

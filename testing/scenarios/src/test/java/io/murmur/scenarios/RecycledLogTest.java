@@ -13,7 +13,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.ForwardingDisk;
@@ -115,8 +114,7 @@ class RecycledLogTest {
         Replica(long seed, Mutant mutant, int crashPoint) {
             world = new World(seed, WorldSettings.DEFAULT, given -> start(given, mutant, crashPoint), Transcript.NONE);
             world.addNode(NODE, "replica");
-            world.publish(
-                    RingPlanner.first(16, 1, ThreeNodes.MEMBERS.subList(0, 1)).withVersion(ClusterVersion.V5));
+            world.publish(RingPlanner.first(16, 1, ThreeNodes.MEMBERS.subList(0, 1)));
             world.startAll();
         }
 

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which nodes run the previous build, and reports a violation if one of them meets anything newer. Both builds
- * are the current code. Only the upgraded one supports {@link ClusterVersion#TEST_ONLY}.
+ * are the current code. The previous one supports only the oldest cluster version.
  */
 public final class InstalledBuilds {
 
-    public static final VersionRange PREVIOUS = ClusterVersion.RELEASED;
+    public static final VersionRange PREVIOUS =
+            new VersionRange(ClusterVersion.RELEASED.oldest(), ClusterVersion.RELEASED.oldest());
 
     /**
      * The build of one process.
@@ -37,13 +38,15 @@ public final class InstalledBuilds {
     }
 
     private final World world;
+    private final VersionRange upgradedVersions;
     private final Factory factory;
     private final Set<NodeId> upgraded = new HashSet<>();
     private final Set<NodeId> runningPrevious = new HashSet<>();
     private boolean wasFinalizationRequested;
 
-    /** Installs the previous build on all nodes. */
-    public InstalledBuilds(World world, Factory factory) {
+    /** Installs the previous build on all nodes. An upgraded node will support {@code upgradedVersions}. */
+    public InstalledBuilds(World world, VersionRange upgradedVersions, Factory factory) {
+        this.upgradedVersions = upgradedVersions;
         this.world = world;
         this.factory = factory;
     }
@@ -67,7 +70,7 @@ public final class InstalledBuilds {
         NodeId node = environment.id();
         runningPrevious.remove(node);
         if (upgraded.contains(node)) {
-            return factory.start(environment, plan, new Build(ClusterVersion.KNOWN, message -> {}));
+            return factory.start(environment, plan, new Build(upgradedVersions, message -> {}));
         }
         try {
             SimulatedProcess process =
@@ -110,10 +113,6 @@ public final class InstalledBuilds {
     }
 
     private void onUnreadable(NodeId node, Message message) {
-        if (message instanceof RingMessage.Change) {
-            // An operator's request, which the previous build's HTTP endpoint would reject.
-            return;
-        }
         Ring ring = switch (message) {
             case RingMessage.Accept accept -> accept.ring();
             case RingMessage.Promise promise -> promise.accepted();

@@ -2,10 +2,8 @@ package io.murmur.simulation;
 
 import static io.murmur.simulation.Choices.pick;
 
-import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.RingChange;
-import io.murmur.protocol.Message;
+import io.murmur.model.ring.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link ChangeScenario} during a rolling upgrade. Mixed builds found the cluster. An operator upgrades the nodes,
- * rolls them back, upgrades them again and finalizes, while also rolling nodes back at the worst moment. The new
- * version's feature must be rejected until then.
+ * rolls them back, upgrades them again and finalizes, while also rolling nodes back at the worst moment.
  */
 public final class UpgradeScenario {
 
@@ -42,7 +39,7 @@ public final class UpgradeScenario {
                 (environment, plan) ->
                         Objects.requireNonNull(scenario.installed).start(environment, plan),
                 context -> {
-                    scenario.installed = new InstalledBuilds(context.world(), factory);
+                    scenario.installed = new InstalledBuilds(context.world(), ClusterVersion.RELEASED, factory);
                     return new Operator(context.world(), scenario.installed, loadFactory.create(context));
                 },
                 transcript);
@@ -61,20 +58,16 @@ public final class UpgradeScenario {
         private final Workload load;
         private final RandomGenerator random;
         private final int maxPauseMillis;
-        private final ClientEnvironment client;
         private Phase phase = Phase.UP;
         private int lateRollbacks;
         private boolean isAwaited = true;
         private boolean isComplete;
-        private boolean hasUsedNewFeature;
-        private long lastId;
 
         Operator(World world, InstalledBuilds builds, Workload load) {
             this.world = world;
             this.builds = builds;
             this.load = load;
             this.random = world.newRandom();
-            this.client = world.addClient(Topology.idOf("}", 9), "upgrader", (from, reply) -> onFeatureReply(reply));
             this.maxPauseMillis = random.nextInt(300, 2_000);
             NodeId outdated = pick(random, world.nodes());
             world.nodes().forEach(node -> builds.install(node, !node.equals(outdated) && random.nextBoolean()));
@@ -99,11 +92,7 @@ public final class UpgradeScenario {
             List<NodeId> pending = world.nodes().stream()
                     .filter(node -> builds.runsPrevious(node) != isRollback)
                     .toList();
-            isComplete = pending.isEmpty() && builds.isFinalized() && hasUsedNewFeature;
-            if (!hasUsedNewFeature) {
-                NodeId node = pick(random, world.nodes());
-                client.network().send(node, new RingMessage.Change(++lastId, new RingChange.TestOnly(node)));
-            }
+            isComplete = pending.isEmpty() && builds.isFinalized();
             if (!pending.isEmpty()) {
                 restart(pick(random, pending), !isRollback);
             } else if (phase != Phase.FINALIZE) {
@@ -112,15 +101,6 @@ public final class UpgradeScenario {
             }
             if (phase == Phase.FINALIZE && pending.size() <= 2 && !builds.isFinalized()) {
                 finalizeUpgrade();
-            }
-        }
-
-        private void onFeatureReply(Message message) {
-            if (message instanceof RingMessage.ChangeReply reply && reply.rejection() == null) {
-                hasUsedNewFeature = true;
-                if (phase != Phase.FINALIZE) {
-                    world.violation(new Violation("a new feature needs finalization", "accepted in phase " + phase));
-                }
             }
         }
 

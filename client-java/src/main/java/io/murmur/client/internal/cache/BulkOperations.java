@@ -40,7 +40,7 @@ public final class BulkOperations {
     }
 
     /**
-     * Writes distinct keys in one request, which needs cluster version 5. Completes with the failure of each key that
+     * Writes distinct keys in one request. Completes with the failure of each key that
      * was not written.
      */
     public CompletableFuture<Map<Key, MurmurException>> putAll(List<BulkEntry> entries, RequestOptions given) {

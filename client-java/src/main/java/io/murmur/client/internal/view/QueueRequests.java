@@ -52,12 +52,11 @@ final class QueueRequests {
 
     /** Receives up to {@code count} messages, without waiting for any. */
     List<ViewElement> receive(int count) {
+        int limit = Math.min(count, ViewOperation.MAX_ELEMENTS);
         if (!requests.canCombine()) {
-            long limit = Math.min(count, ViewOperation.MAX_RECEIVED_IN_V4);
             return requests.execute(Opcode.QUEUE_RECEIVE, List.of(), limit, visibilityMillis)
                     .elements();
         }
-        int limit = Math.min(count, ViewOperation.MAX_ELEMENTS);
         return requests.observe(Opcode.QUEUE_RECEIVE, () -> {
             Optional<List<ViewElement>> share;
             do {

@@ -17,8 +17,6 @@ import io.murmur.client.internal.result.DataErrors;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NameFormat;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -303,10 +301,9 @@ public final class ViewRequests {
         return observe(type, () -> executeUnobserved(type, elements, parameters));
     }
 
-    /** Returns whether a {@link CallCombiner} may be used. Older nodes do not report each call's outcome. */
+    /** Returns whether a {@link CallCombiner} may be used. */
     boolean canCombine() {
-        Ring ring = requests.router().ring();
-        return transaction == null && ring != null && ring.version() >= ClusterVersion.V5;
+        return transaction == null;
     }
 
     /** Runs a blocking action, and reports it to the request observer as one operation. */

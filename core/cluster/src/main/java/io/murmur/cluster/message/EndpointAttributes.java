@@ -1,6 +1,5 @@
 package io.murmur.cluster.message;
 
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.VersionRange;
 import java.nio.charset.StandardCharsets;
@@ -17,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param release the software version for display, at most {@link Member#MAX_TEXT_BYTES} bytes of UTF-8
  * @param versions the cluster versions that the node supports
  * @param external the address for clients outside the nodes' network, or null
- * @param clusterMode the ports for Redis cluster clients, or null if they use {@code respPort}; always null before
- *     {@link ClusterVersion#V5}
+ * @param clusterMode the ports for Redis cluster clients, or null if they use {@code respPort}
  */
 public record EndpointAttributes(
         Member member,

@@ -1,7 +1,6 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
 
 /**
@@ -27,12 +26,7 @@ public sealed interface GossipMessage extends PeerMessage {
      * @param states the states that changed since the digests in the {@link Syn}
      */
     record Ack(long id, List<EndpointDigest> digests, List<NodeId> requests, List<EndpointState> states)
-            implements GossipMessage {
-        @Override
-        public int sinceVersion() {
-            return versionOf(states);
-        }
-    }
+            implements GossipMessage {}
 
     /**
      * The reply to an {@link Ack}, or to an Ack2 that contains requests. A reply to an Ack2 contains no requests, which
@@ -41,12 +35,7 @@ public sealed interface GossipMessage extends PeerMessage {
      * @param requests the nodes whose states the sender needs
      * @param states the requested states
      */
-    record Ack2(long id, List<NodeId> requests, List<EndpointState> states) implements GossipMessage {
-        @Override
-        public int sinceVersion() {
-            return versionOf(states);
-        }
-    }
+    record Ack2(long id, List<NodeId> requests, List<EndpointState> states) implements GossipMessage {}
 
     /** Probes whether the receiver is alive. */
     record Ping(long id) implements GossipMessage {}
@@ -56,10 +45,4 @@ public sealed interface GossipMessage extends PeerMessage {
 
     /** The reply to a {@link Ping} or {@link PingRequest}. Carries the probed node's digest with a new heartbeat. */
     record Pong(long id, EndpointDigest digest) implements GossipMessage {}
-
-    private static int versionOf(List<EndpointState> states) {
-        return states.stream().anyMatch(state -> state.attributes().clusterMode() != null)
-                ? ClusterVersion.V5
-                : ClusterVersion.V4;
-    }
 }

@@ -1,7 +1,5 @@
 package io.murmur.cluster.message;
 
-import io.murmur.model.ring.ClusterVersion;
-
 /** A message with which a node collects diagnostic data, such as the hot keys, from the other nodes. */
 public sealed interface InspectMessage extends PeerMessage {
 
@@ -13,11 +11,6 @@ public sealed interface InspectMessage extends PeerMessage {
 
     /** Maximum size of a reason, in bytes. A longer one is truncated. */
     int MAX_REASON_BYTES = 512;
-
-    @Override
-    default int sinceVersion() {
-        return ClusterVersion.V5;
-    }
 
     /** Asks for the receiver's answer to the query with this name. */
     record Query(long id, String name) implements InspectMessage {}

@@ -3,7 +3,6 @@ package io.murmur.cluster.message;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -100,11 +99,6 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         /** Creates a reply without information about retried operations. */
         public Promised(long id, long epoch, @Nullable Cell cell, boolean settled, List<ProposalRecord> links) {
             this(id, epoch, cell, settled, links, List.of(), List.of(), History.NONE);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return history.acknowledged() == null ? ClusterVersion.V4 : ClusterVersion.V5;
         }
     }
 

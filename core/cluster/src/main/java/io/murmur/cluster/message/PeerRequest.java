@@ -5,7 +5,6 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -106,11 +105,6 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         /** Creates a Prepare that queries no retried operations. */
         public Prepare(long id, long epoch, long deadlineNanos, Key key, Version ballot, @Nullable Version since) {
             this(id, epoch, deadlineNanos, key, ballot, since, List.of());
-        }
-
-        @Override
-        public int sinceVersion() {
-            return priority == null ? ClusterVersion.V4 : ClusterVersion.V5;
         }
     }
 

@@ -1,7 +1,6 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
 import java.util.List;
 
 /**
@@ -20,11 +19,6 @@ public sealed interface PubSubMessage extends PeerMessage {
      * @param acknowledged the offset of the last {@link Ack}; a receiver that does not know the stream yet starts there
      */
     record Data(long id, long offset, long acknowledged, Publication publication) implements PubSubMessage {
-
-        @Override
-        public int sinceVersion() {
-            return publication.origin() == null ? ClusterVersion.V4 : ClusterVersion.V5;
-        }
 
         @Override
         public List<Key> orderingKeys() {

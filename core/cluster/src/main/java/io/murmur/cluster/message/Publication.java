@@ -37,7 +37,7 @@ public record Publication(
         this("", "", isSharded, channel, content);
     }
 
-    /** Returns a copy with an origin, which needs cluster version 5. */
+    /** Returns a copy with an origin. */
     public Publication withOrigin(MessageOrigin newOrigin) {
         return new Publication(cache, source, isSharded, channel, content, newOrigin);
     }

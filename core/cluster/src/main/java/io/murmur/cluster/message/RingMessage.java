@@ -34,7 +34,7 @@ public sealed interface RingMessage extends PeerMessage {
 
         @Override
         public int sinceVersion() {
-            return accepted == null ? ClusterVersion.V4 : accepted.version();
+            return accepted == null ? ClusterVersion.V5 : accepted.version();
         }
     }
 

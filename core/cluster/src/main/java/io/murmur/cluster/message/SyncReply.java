@@ -7,7 +7,6 @@ import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import java.util.List;
@@ -63,11 +62,6 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
 
         /** Returns the number of partitions that this reply covers, at least 1. */
         int covered();
-
-        @Override
-        default int sinceVersion() {
-            return shard().equals(Shard.ONLY) && covered() == 1 ? ClusterVersion.V4 : ClusterVersion.V5;
-        }
     }
 
     /** Identifies one of the {@code count} shards of a node. */

@@ -3,7 +3,6 @@ package io.murmur.cluster.message;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import java.util.List;
@@ -130,7 +129,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      */
     sealed interface KeysRequest extends SyncRequest {
 
-        /** Returns the partitions in ascending order. More than one needs cluster version 5. */
+        /** Returns the partitions in ascending order. */
         List<Integer> partitions();
 
         /** Returns the first slot, which is in the first partition. */
@@ -154,9 +153,9 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     0 selects all keys
      * @param pattern the {@link io.murmur.model.Glob} that keys must match, or null for all keys. To bound its work, the
      *     replica may end a page at a key that does not match, which it reports as a tombstone
-     * @param kind the kind of the keys. Any but {@link KeyKind#ENTRY} needs cluster version 5, and has no pattern.
+     * @param kind the kind of the keys. Any but {@link KeyKind#ENTRY} has no pattern.
      *     Entries are then treated like keys that do not match
-     * @param cutoff 0, or the timestamp of a planned eviction by age, which needs cluster version 5. The replica then
+     * @param cutoff 0, or the timestamp of a planned eviction by age. The replica then
      *     {@linkplain io.murmur.cluster.PaxosPromises#fence fences} the cache, and lists only
      *     {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} entries, whatever their version
      */
@@ -208,13 +207,6 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.kind = kind;
             this.cutoff = cutoff;
         }
-
-        @Override
-        public int sinceVersion() {
-            return kind == KeyKind.ENTRY && cutoff == 0 && partitions.size() == 1
-                    ? ClusterVersion.V4
-                    : ClusterVersion.V5;
-        }
     }
 
     /**
@@ -231,13 +223,7 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             int firstSlot,
             int lastSlot,
             long wallMillis)
-            implements KeysRequest {
-
-        @Override
-        public int sinceVersion() {
-            return partitions.size() == 1 ? ClusterVersion.V4 : ClusterVersion.V5;
-        }
-    }
+            implements KeysRequest {}
 
     private static void checkCount(int count, int limit) {
         if (count < 1 || count > limit) {

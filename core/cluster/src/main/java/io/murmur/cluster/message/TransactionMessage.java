@@ -63,7 +63,7 @@ public sealed interface TransactionMessage extends PeerMessage {
 
         @Override
         public int sinceVersion() {
-            return replies.stream().mapToInt(PeerReply::sinceVersion).max().orElse(ClusterVersion.V4);
+            return replies.stream().mapToInt(PeerReply::sinceVersion).max().orElse(ClusterVersion.V5);
         }
     }
 

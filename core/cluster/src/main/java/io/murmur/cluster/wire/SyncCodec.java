@@ -12,7 +12,6 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class SyncCodec {
 
     private static final int MATCHING_HEADS = 68;
-    private static final int HEADS_V5 = 69;
+    private static final int HEADS_EXTENDED = 69;
     private static final int PAGE = 70;
     private static final int SLOT_DIGESTS = 71;
     private static final int SLOT_VERSIONS = 72;
@@ -56,9 +55,9 @@ final class SyncCodec {
     private static final int LEAF_DIGESTS_REPLY = 87;
     private static final int HEADS_REPLY = 88;
     private static final int KEYS_COUNTED = 89;
-    private static final int COUNT_KEYS_V5 = 123;
-    private static final int HEADS_REPLY_V5 = 124;
-    private static final int KEYS_COUNTED_V5 = 125;
+    private static final int COUNT_KEYS_EXTENDED = 123;
+    private static final int HEADS_REPLY_EXTENDED = 124;
+    private static final int KEYS_COUNTED_EXTENDED = 125;
 
     /** Maximum number of entries in one reply. In practice, the frame size limit is reached first. */
     private static final int MAX_ENTRIES = 1 << 20;
@@ -68,11 +67,13 @@ final class SyncCodec {
     private SyncCodec() {}
 
     static boolean isRequest(int type) {
-        return (type >= MATCHING_HEADS && type <= COUNT_KEYS) || type == COUNT_KEYS_V5;
+        return (type >= MATCHING_HEADS && type <= COUNT_KEYS) || type == COUNT_KEYS_EXTENDED;
     }
 
     static boolean isReply(int type) {
-        return (type >= ENTRIES && type <= KEYS_COUNTED) || type == HEADS_REPLY_V5 || type == KEYS_COUNTED_V5;
+        return (type >= ENTRIES && type <= KEYS_COUNTED)
+                || type == HEADS_REPLY_EXTENDED
+                || type == KEYS_COUNTED_EXTENDED;
     }
 
     static int typeOf(SyncRequest request) {
@@ -101,13 +102,13 @@ final class SyncCodec {
             return LEAF_DIGESTS;
         }
         if (request instanceof SyncRequest.Heads m) {
-            if (isV5(m)) {
-                return HEADS_V5;
+            if (isExtended(m)) {
+                return HEADS_EXTENDED;
             }
             return m.pattern() == null ? HEADS : MATCHING_HEADS;
         }
         if (request instanceof SyncRequest.CountKeys) {
-            return isV5(request) ? COUNT_KEYS_V5 : COUNT_KEYS;
+            return isExtended(request) ? COUNT_KEYS_EXTENDED : COUNT_KEYS;
         }
         throw new IllegalStateException("unknown sync request type: " + request);
     }
@@ -138,10 +139,10 @@ final class SyncCodec {
             return LEAF_DIGESTS_REPLY;
         }
         if (reply instanceof SyncReply.HeadsReply) {
-            return isV5(reply) ? HEADS_REPLY_V5 : HEADS_REPLY;
+            return isExtended(reply) ? HEADS_REPLY_EXTENDED : HEADS_REPLY;
         }
         if (reply instanceof SyncReply.KeysCounted) {
-            return isV5(reply) ? KEYS_COUNTED_V5 : KEYS_COUNTED;
+            return isExtended(reply) ? KEYS_COUNTED_EXTENDED : KEYS_COUNTED;
         }
         throw new IllegalStateException("unknown sync reply type: " + reply);
     }
@@ -191,7 +192,7 @@ final class SyncCodec {
             CellCodec.writeOptionalKey(out, m.after());
             out.writeCount(m.limit(), SyncRequest.MAX_HEADS);
             out.writeVarint(m.changedSinceMillis());
-            if (isV5(m)) {
+            if (isExtended(m)) {
                 out.writeCount(m.kind().code(), MAX_KIND);
                 out.writeVarint(m.cutoff());
                 out.writeByte(m.pattern() == null ? 0 : 1);
@@ -276,13 +277,13 @@ final class SyncCodec {
                 atLeastOne(partitions.size());
                 yield new SyncRequest.Purge(id, epoch, deadlineNanos, purgeBoundaryMillis, partitions);
             }
-            case HEADS, MATCHING_HEADS, HEADS_V5 -> readHeads(type, id, epoch, deadlineNanos, in);
-            case COUNT_KEYS, COUNT_KEYS_V5 ->
+            case HEADS, MATCHING_HEADS, HEADS_EXTENDED -> readHeads(type, id, epoch, deadlineNanos, in);
+            case COUNT_KEYS, COUNT_KEYS_EXTENDED ->
                 new SyncRequest.CountKeys(
                         id,
                         epoch,
                         deadlineNanos,
-                        readPartitions(in, type == COUNT_KEYS_V5),
+                        readPartitions(in, type == COUNT_KEYS_EXTENDED),
                         CellCodec.readCache(in),
                         in.readCount(Slots.COUNT - 1),
                         in.readCount(Slots.COUNT - 1),
@@ -292,16 +293,16 @@ final class SyncCodec {
     }
 
     private static SyncRequest readHeads(int type, long id, long epoch, long deadlineNanos, WireReader in) {
-        List<Integer> partitions = readPartitions(in, type == HEADS_V5);
+        List<Integer> partitions = readPartitions(in, type == HEADS_EXTENDED);
         String cache = CellCodec.readCache(in);
         int firstSlot = in.readCount(Slots.COUNT - 1);
         int lastSlot = in.readCount(Slots.COUNT - 1);
         Key after = CellCodec.readOptionalKey(in);
         int limit = atLeastOne(in.readCount(SyncRequest.MAX_HEADS));
         long sinceMillis = in.readVarint();
-        KeyKind kind = type == HEADS_V5 ? KeyKind.of(in.readCount(MAX_KIND)) : KeyKind.ENTRY;
-        long cutoff = type == HEADS_V5 ? in.readVarint() : 0;
-        boolean hasPattern = type == HEADS_V5 ? in.readBoolean() : type == MATCHING_HEADS;
+        KeyKind kind = type == HEADS_EXTENDED ? KeyKind.of(in.readCount(MAX_KIND)) : KeyKind.ENTRY;
+        long cutoff = type == HEADS_EXTENDED ? in.readVarint() : 0;
+        boolean hasPattern = type == HEADS_EXTENDED ? in.readBoolean() : type == MATCHING_HEADS;
         if (hasPattern && kind != KeyKind.ENTRY) {
             throw new MalformedException("only entries can be listed by pattern");
         }
@@ -394,10 +395,10 @@ final class SyncCodec {
             case PUSH_ACK -> new SyncReply.PushAck(id, epoch);
             case PURGED ->
                 new SyncReply.Purged(id, epoch, readNumbers(in, SyncRequest.MAX_PARTITIONS, Slots.COUNT - 1));
-            case HEADS_REPLY, HEADS_REPLY_V5 -> {
-                SyncReply.Shard shard = readShard(in, type == HEADS_REPLY_V5);
+            case HEADS_REPLY, HEADS_REPLY_EXTENDED -> {
+                SyncReply.Shard shard = readShard(in, type == HEADS_REPLY_EXTENDED);
                 List<Optional<Version>> cleared =
-                        readCovered(in, type == HEADS_REPLY_V5, FieldCodec::readOptionalVersion);
+                        readCovered(in, type == HEADS_REPLY_EXTENDED, FieldCodec::readOptionalVersion);
                 int count = in.readCount(Math.min(SyncRequest.MAX_HEADS, in.remaining()));
                 List<Head> heads = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
@@ -406,24 +407,30 @@ final class SyncCodec {
                 }
                 yield new SyncReply.HeadsReply(id, epoch, shard, cleared, List.copyOf(heads), in.readBoolean());
             }
-            case KEYS_COUNTED, KEYS_COUNTED_V5 ->
+            case KEYS_COUNTED, KEYS_COUNTED_EXTENDED ->
                 new SyncReply.KeysCounted(
                         id,
                         epoch,
-                        readShard(in, type == KEYS_COUNTED_V5),
-                        readCovered(in, type == KEYS_COUNTED_V5, SyncCodec::readKeySet));
+                        readShard(in, type == KEYS_COUNTED_EXTENDED),
+                        readCovered(in, type == KEYS_COUNTED_EXTENDED, SyncCodec::readKeySet));
             case REFUSED -> new SyncReply.Refused(id, epoch, FailureCodec.read(in));
             default -> throw new MalformedException("unknown sync reply type: " + type);
         };
     }
 
-    private static boolean isV5(Message message) {
-        return message.sinceVersion() == ClusterVersion.V5;
+    /** Returns whether a message needs the type code whose format has several partitions, shards and key kinds. */
+    private static boolean isExtended(Message message) {
+        if (message instanceof SyncReply.KeysReply reply) {
+            return !reply.shard().equals(SyncReply.Shard.ONLY) || reply.covered() != 1;
+        }
+        return ((SyncRequest.KeysRequest) message).partitions().size() != 1
+                || (message instanceof SyncRequest.Heads heads
+                        && (heads.kind() != KeyKind.ENTRY || heads.cutoff() != 0));
     }
 
     /** Writes each partition as the number of partitions that are omitted before it. */
     private static void writePartitions(WireWriter out, SyncRequest.KeysRequest request) {
-        if (isV5(request)) {
+        if (isExtended(request)) {
             out.writeCount(request.partitions().size(), Slots.COUNT);
         }
         int next = 0;
@@ -433,10 +440,10 @@ final class SyncCodec {
         }
     }
 
-    private static List<Integer> readPartitions(WireReader in, boolean isV5) {
+    private static List<Integer> readPartitions(WireReader in, boolean isExtended) {
         List<Integer> partitions = new ArrayList<>();
         int next = 0;
-        for (int left = isV5 ? atLeastOne(in.readCount(Slots.COUNT)) : 1; left > 0; left--) {
+        for (int left = isExtended ? atLeastOne(in.readCount(Slots.COUNT)) : 1; left > 0; left--) {
             next += in.readCount(Slots.COUNT - 1) + 1;
             partitions.add(next - 1);
         }
@@ -447,15 +454,15 @@ final class SyncCodec {
     }
 
     private static void writeCoverage(WireWriter out, SyncReply.KeysReply reply) {
-        if (isV5(reply)) {
+        if (isExtended(reply)) {
             out.writeCount(reply.shard().count(), Slots.COUNT);
             out.writeCount(reply.shard().index(), reply.shard().count() - 1);
             out.writeCount(reply.covered(), Slots.COUNT);
         }
     }
 
-    private static SyncReply.Shard readShard(WireReader in, boolean isV5) {
-        if (!isV5) {
+    private static SyncReply.Shard readShard(WireReader in, boolean isExtended) {
+        if (!isExtended) {
             return SyncReply.Shard.ONLY;
         }
         int count = atLeastOne(in.readCount(Slots.COUNT));
@@ -464,9 +471,9 @@ final class SyncCodec {
 
     /** Reads an optional value for each partition that a reply covers. */
     private static <T> List<Optional<T>> readCovered(
-            WireReader in, boolean isV5, Function<WireReader, @Nullable T> reader) {
+            WireReader in, boolean isExtended, Function<WireReader, @Nullable T> reader) {
         List<Optional<T>> values = new ArrayList<>();
-        for (int left = isV5 ? atLeastOne(in.readCount(Slots.COUNT)) : 1; left > 0; left--) {
+        for (int left = isExtended ? atLeastOne(in.readCount(Slots.COUNT)) : 1; left > 0; left--) {
             values.add(Optional.ofNullable(reader.apply(in)));
         }
         return values;

@@ -84,7 +84,7 @@ class MalformedFramesTest {
         body.writeByte(22); // ring reply
         body.writeLong(1);
         body.writeVarint(1);
-        body.writeVarint(ClusterVersion.V4);
+        body.writeVarint(ClusterVersion.V5);
         body.writeLong(1); // the cluster
         body.writeLong(2);
         body.writeVarint(1);

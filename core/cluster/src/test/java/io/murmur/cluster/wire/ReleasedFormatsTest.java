@@ -76,10 +76,8 @@ class ReleasedFormatsTest {
         if (IS_UPDATING) {
             record(samples(200), newest);
         }
-        // Any message with a cell can carry this kind. Nodes create no such cell before version 5, which
-        // PagedStringRulesTest verifies.
-        Set<String> released = new HashSet<>(Set.of("TypedValue$Kind.PAGED_STRING"));
-        for (int version = ClusterVersion.V4; version <= newest; version++) {
+        Set<String> released = new HashSet<>();
+        for (int version = ClusterVersion.RELEASED.oldest(); version <= newest; version++) {
             for (String line : Files.readAllLines(file(version))) {
                 released.addAll(new Contents(CODEC.read(DECODER.decode(line.split(" ", -1)[1]))).names);
             }

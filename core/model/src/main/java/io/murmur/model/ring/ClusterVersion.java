@@ -7,25 +7,16 @@ package io.murmur.model.ring;
  */
 public final class ClusterVersion {
 
-    /** The version of 0.2.0-rc.1. Versions 1 to 3 were never published, and only their backups can be read. */
-    public static final int V4 = 4;
-
-    /**
-     * The version of release 0.2.0. It adds the cluster-mode Redis ports to gossip, the listing of scripts, paged
-     * strings, and the fallbacks of large collections. Promises also carry a replica's acknowledged cells, and prepare
-     * requests a priority. A listing or a count can cover several partitions. A consumer group can index its pending
-     * entries by delivery time.
-     * Imports and restores write their entries in batches.
-     */
+    /** The version of release 0.2.0. Of the earlier versions, only backups can be read. */
     public static final int V5 = 5;
 
     /** The version of release 0.3.0. Its formats may change until that release is published. */
     public static final int V6 = 6;
 
     /** The versions of the clusters in which this release can run. */
-    public static final VersionRange RELEASED = new VersionRange(V4, V6);
+    public static final VersionRange RELEASED = new VersionRange(V5, V6);
 
-    /** The version after the newest released one. It exists so that tests can upgrade a cluster of this release. */
+    /** The version after the newest one of this release. It exists so that tests can upgrade a cluster of this release. */
     public static final int TEST_ONLY = RELEASED.newest() + 1;
 
     /** The versions that this build can encode and decode. */
@@ -41,7 +32,7 @@ public final class ClusterVersion {
      * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
      * Protocol version n includes the requests and the ring format of cluster version n.
      */
-    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V4, V6);
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V5, V6);
 
     private ClusterVersion() {}
 

@@ -13,9 +13,9 @@ public sealed interface RingChange {
     /** Returns the node that the change applies to. */
     NodeId subject();
 
-    /** Returns the {@link ClusterVersion} that introduced this kind of change. */
+    /** Returns the oldest supported {@link ClusterVersion} that has this kind of change. */
     default int sinceVersion() {
-        return ClusterVersion.V4;
+        return ClusterVersion.V5;
     }
 
     /** Adds a new member (bootstrap). */

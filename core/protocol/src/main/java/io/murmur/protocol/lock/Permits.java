@@ -2,7 +2,6 @@ package io.murmur.protocol.lock;
 
 import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.LimiterOperation;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
@@ -25,9 +24,6 @@ public final class Permits {
 
     /** Maximum time for which a coordinator delays its reply to a queued claim. */
     public static final int MAX_WAIT_MILLIS = 250;
-
-    /** Maximum number of permits of a semaphore in cluster version 4. */
-    private static final int MAX_V4_PERMITS = 1000;
 
     private static final String LOCK_PREFIX = "lock:";
     private static final String READ_WRITE_LOCK_PREFIX = "read-write-lock:";
@@ -93,13 +89,6 @@ public final class Permits {
             return take.permits() > 0 && isValidRate(take.limit(), take.periodNanos()) && take.maxWaitNanos() >= 0;
         }
         return !(operation instanceof SetRate rate) || isValidRate(rate.limit(), rate.periodNanos());
-    }
-
-    /** Returns the oldest supported cluster version in which all nodes accept the operation with its parameters. */
-    public static int requiredVersion(PermitOperation operation) {
-        return operation instanceof AcquireLease acquire && acquire.limit() > MAX_V4_PERMITS
-                ? ClusterVersion.V5
-                : operation.sinceVersion();
     }
 
     private static boolean isLimiter(Key key) {

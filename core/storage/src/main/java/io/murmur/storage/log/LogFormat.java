@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A segment may overwrite the file of an older one ({@link SpareSegments}), whose remaining bytes then follow its
  * records. They count as a torn tail, because they lack the segment's ID. The random salt keeps a client from forging
- * that ID in a value, as in SQLite's write-ahead log. It is 0 until files are reused, which 0.2.0-rc.1 requires.
+ * that ID in a value, as in SQLite's write-ahead log. It is 0 until files are reused.
  *
  * <p>Only the highest promise ({@link io.murmur.cluster.Storage#promise}) matters. Each header carries it forward, so
  * it survives the deletion of its segment.

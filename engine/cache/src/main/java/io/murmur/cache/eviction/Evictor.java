@@ -14,7 +14,6 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -106,12 +105,7 @@ final class Evictor {
     /** Returns whether no policy may evict a value. */
     boolean isPinned(Cell.Live value) {
         return PinnedCells.isPinned(value)
-                && supportsPinning()
                 && !unusedQueues.contains(value, environment.clock().wallMillis());
-    }
-
-    private boolean supportsPinning() {
-        return environment.ring().current().version() >= ClusterVersion.V5;
     }
 
     /** Returns the slots of those partitions in which an eviction by age needs a listing that too few replicas can serve. */
@@ -126,8 +120,8 @@ final class Evictor {
         return unavailable;
     }
 
-    private boolean needsListing(int partition, SafeCutoffs safeCutoffs, long upToTimestamp) {
-        return supportsPinning() && !safeCutoffs.isSafe(partition, upToTimestamp);
+    private static boolean needsListing(int partition, SafeCutoffs safeCutoffs, long upToTimestamp) {
+        return !safeCutoffs.isSafe(partition, upToTimestamp);
     }
 
     /** Returns whether enough replicas are alive to find all pinned cells of a partition. */
@@ -241,7 +235,7 @@ final class Evictor {
         ReplicaPlan plan = quorum.plans().plan(key, cache.replicas());
         Consistency level = quorum.plans().rewriteLevel(plan);
         boolean seesAllRegions = levelOfAllRegions(plan) != null;
-        if (!seesAllRegions && cache.sizeLimit().eviction().isAccessBased() && supportsPinning()) {
+        if (!seesAllRegions && cache.sizeLimit().eviction().isAccessBased()) {
             // Eviction by age is impossible now, so each region must be able to evict on its own.
             level = quorum.plans().isAvailable(plan, level) ? level : Consistency.LOCAL_SERIAL;
         }

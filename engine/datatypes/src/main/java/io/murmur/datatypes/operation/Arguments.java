@@ -7,7 +7,6 @@ import io.murmur.datatypes.collection.ScanPage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.DataType;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -32,13 +31,6 @@ record Arguments(ViewOperation operation) {
             case LIST -> DataType.LIST;
             case ANY -> constant(0, DataType.class);
         };
-    }
-
-    /** Rejects an operation that needs a newer cluster version. */
-    void requireSupport(int clusterVersion) {
-        if (clusterVersion < type().sinceVersion()) {
-            throw new InvalidOperationException(ClusterVersion.notFinalized(type().toString(), type().sinceVersion()));
-        }
     }
 
     List<ViewElement> elements() {

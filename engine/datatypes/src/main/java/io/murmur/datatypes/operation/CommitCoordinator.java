@@ -9,7 +9,6 @@ import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.page.Workers;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -105,11 +104,6 @@ public final class CommitCoordinator {
             Consumer<Result> reply,
             BiFunction<@Nullable CompletionRecord, AtomicExecutor, Task> newTask) {
         Ring ring = rings.current();
-        if (ring.version() < commit.sinceVersion()) {
-            String detail = ClusterVersion.notFinalized("a transaction", commit.sinceVersion());
-            reply.accept(new ClientReply.Failed(new Failure.BadRequest(detail)));
-            return;
-        }
         CommitId id = commit.commitId();
         IdempotencyKey origin = commit.origin();
         CompletionRecord record = null;

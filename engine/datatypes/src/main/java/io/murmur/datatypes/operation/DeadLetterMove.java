@@ -26,7 +26,6 @@ record DeadLetterMove(Key source, Key target, Arguments arguments, PageSource pa
     @Override
     public Result run(TransactionRun run) {
         try {
-            arguments.requireSupport(pages.pages(source).clusterVersion());
             EntryStream from = read(run, source);
             EntryStream to = read(run, target);
             List<ViewElement> receipts =
@@ -41,12 +40,7 @@ record DeadLetterMove(Key source, Key target, Arguments arguments, PageSource pa
     }
 
     private QueueOperations queue(TransactionRun run, EntryStream stream) {
-        return new QueueOperations(
-                stream,
-                arguments,
-                arrivalMillis,
-                run.wallMillis(),
-                pages.pages(source).clusterVersion());
+        return new QueueOperations(stream, arguments, arrivalMillis, run.wallMillis());
     }
 
     private EntryStream read(TransactionRun run, Key key) {

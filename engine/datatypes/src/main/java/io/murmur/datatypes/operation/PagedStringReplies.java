@@ -27,7 +27,6 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,17 +68,6 @@ public final class PagedStringReplies {
             return value.cell() == null ? null : value.cell().value();
         }
         return result instanceof ClientReply.Changed changed ? changed.value() : null;
-    }
-
-    /** Returns a reply in which each root of a string is replaced with another value. */
-    public static ClientReply withRootsAs(TypedValue substitute, ClientReply reply) {
-        UnaryOperator<ClientReply.Result> replace = result -> isRoot(result) ? withValue(result, substitute) : result;
-        return reply instanceof ClientReply.Many many
-                ? new ClientReply.Many(
-                        many.id(),
-                        many.epoch(),
-                        many.results().stream().map(replace).toList())
-                : withResult((ClientReply.One) reply, replace.apply(((ClientReply.One) reply).result()));
     }
 
     private static ClientReply.Result withValue(ClientReply.Result result, TypedValue next) {

@@ -9,12 +9,10 @@ import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,19 +38,17 @@ final class QueueOperations {
     private final Arguments arguments;
     private final long arrivalMillis;
     private final long nowMillis;
-    private final boolean hasTimeIndex;
     private @Nullable ConsumerGroup group;
 
     /**
      * Prepares an operation. IDs and due times depend on {@code arrivalMillis}, because the pages of a large batch are
      * stored ahead, and the next run must produce the same ones.
      */
-    QueueOperations(EntryStream stream, Arguments arguments, long arrivalMillis, long nowMillis, int clusterVersion) {
+    QueueOperations(EntryStream stream, Arguments arguments, long arrivalMillis, long nowMillis) {
         this.stream = stream;
         this.arguments = arguments;
         this.arrivalMillis = arrivalMillis;
         this.nowMillis = nowMillis;
-        this.hasTimeIndex = clusterVersion >= ClusterVersion.V5;
         this.group = stream.group(GROUP);
     }
 
@@ -140,8 +136,8 @@ final class QueueOperations {
             return due + stream.length();
         }
         // An incomplete index may hide a redelivery, and the next receive extends it.
-        boolean mayRedeliver = (hasTimeIndex && !group.isIndexedByTime())
-                || !redeliverable(group, 1).isEmpty();
+        boolean mayRedeliver =
+                !group.isIndexedByTime() || !redeliverable(group, 1).isEmpty();
         return due + group.undeliveredCount() + (mayRedeliver ? 1 : 0);
     }
 
@@ -160,9 +156,7 @@ final class QueueOperations {
     private List<ViewElement> receive() {
         int count = arguments.count();
         ConsumerGroup workers = ensureGroup();
-        if (hasTimeIndex) {
-            workers.indexByTime();
-        }
+        workers.indexByTime();
         stream.delayed().appendDue(count, nowMillis);
         List<StreamId> redeliverable = redeliverable(workers, count);
         List<StreamEntry> batch = candidates(workers, redeliverable, count);
@@ -207,30 +201,8 @@ final class QueueOperations {
 
     /** Returns the first pending messages that are due, are released or have timed out. */
     private List<StreamId> redeliverable(ConsumerGroup workers, long limit) {
-        if (!hasTimeIndex) {
-            return scanPending(workers, limit).stream().map(PendingEntry::id).toList();
-        }
         long count = Math.min(limit, workers.idleCount(visibilityMillis(), nowMillis));
         return count == 0 ? List.of() : workers.longestIdle(count, nowMillis);
-    }
-
-    /** Implements {@link #redeliverable} for cluster version 4. May read every message in flight. */
-    private List<PendingEntry> scanPending(ConsumerGroup workers, long limit) {
-        long visibilityMillis = visibilityMillis();
-        List<PendingEntry> due = new ArrayList<>(workers.pending(StreamId.MIN, StreamId.MAX, limit, RELEASED));
-        due.addAll(workers.released(limit - due.size()));
-        Iterator<PendingEntry> pending = workers.pending(StreamId.MIN, StreamId.MAX, null);
-        while (due.size() < limit && pending.hasNext()) {
-            PendingEntry delivery = pending.next();
-            boolean isReleased = delivery.isReleased() || isOwnedBy(delivery, RELEASED);
-            if (delivery.isIdle(visibilityMillis, nowMillis) && !isReleased) {
-                due.add(delivery);
-            } else if (delivery.deliveryCount() == 1 && isOwnedBy(delivery, RECEIVED)) {
-                // First deliveries happen in the order of the IDs, so all later entries were delivered more recently.
-                break;
-            }
-        }
-        return due;
     }
 
     // ---- ending a delivery

@@ -68,7 +68,6 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
     public Update<Result> apply(Cell.@Nullable Live stored, long nowMillis) {
         Cell.Live current = stored == null || stored.value().isPlaceholder() ? null : stored;
         try {
-            arguments.requireSupport(pages.clusterVersion());
             return switch (arguments.type().structure()) {
                 case ANY -> CollectionOperations.apply(current, arguments, nowMillis);
                 case LIST -> run(current, nowMillis, ElementList::of, ListOperations::apply);
@@ -85,9 +84,7 @@ record ViewFunction(Arguments arguments, PageContext pages, long arrivalMillis, 
                             current,
                             nowMillis,
                             EntryStream::of,
-                            (stream, given) -> new QueueOperations(
-                                            stream, given, arrivalMillis, nowMillis, pages.clusterVersion())
-                                    .apply());
+                            (stream, given) -> new QueueOperations(stream, given, arrivalMillis, nowMillis).apply());
             };
         } catch (WrongTypeException e) {
             return rejected(arguments

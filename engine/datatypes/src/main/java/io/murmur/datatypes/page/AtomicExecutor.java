@@ -124,11 +124,6 @@ public final class AtomicExecutor implements PageSource {
             }
 
             @Override
-            public int clusterVersion() {
-                return store.cluster().ring().version();
-            }
-
-            @Override
             public void beforeSlowWork() {
                 if (maxElements != UNLIMITED) {
                     throw new RunResult.NeedWorker().toException();

@@ -98,11 +98,6 @@ public final class DetachedPages {
         }
 
         @Override
-        public int clusterVersion() {
-            return current.clusterVersion();
-        }
-
-        @Override
         public void beforeSlowWork() {
             current.beforeSlowWork();
         }

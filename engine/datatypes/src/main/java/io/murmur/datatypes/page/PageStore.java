@@ -11,8 +11,6 @@ import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.protocol.Failure;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,7 +20,6 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Stores the pages of large collections in the cluster. Each node has one. Thread-safe. */
 public final class PageStore {
     private final PageSettings settings;
-    private final TreeShape flatStringShape;
     private final AtomicBackend cluster;
     private final Clock clock;
     private final PageCache cache;
@@ -39,7 +36,6 @@ public final class PageStore {
     /** Creates the store of the node {@code self}. */
     public PageStore(PageSettings settings, AtomicBackend cluster, Clock clock, NodeId self) {
         this.settings = settings;
-        this.flatStringShape = settings.shape().withFlatStrings();
         this.cluster = cluster;
         this.clock = clock;
         this.self = self;
@@ -104,21 +100,9 @@ public final class PageStore {
         return PageQuorum.of(cluster.ring(), self, level);
     }
 
-    /** Returns the shape of new pages, which converts no string while older nodes could not read it. */
+    /** Returns the shape of new pages. */
     TreeShape shape() {
-        return hasPagedStrings() ? settings.shape() : flatStringShape;
-    }
-
-    private boolean hasPagedStrings() {
-        return cluster.ring().version() >= ClusterVersion.V5;
-    }
-
-    /** Throws a {@link PageException} if the cluster's version has no paged strings. */
-    void requirePagedStrings() {
-        if (!hasPagedStrings()) {
-            throw new PageException(new Failure.BadRequest(
-                    ClusterVersion.notFinalized("storing a large string in pages", ClusterVersion.V5)));
-        }
+        return settings.shape();
     }
 
     /** Returns how many elements one command may hold in memory. */

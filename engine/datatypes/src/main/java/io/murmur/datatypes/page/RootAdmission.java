@@ -11,8 +11,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -154,9 +152,6 @@ final class RootAdmission {
          */
         private TypedValue admit(Placed next, Cell replaced, @Nullable Placed previous) {
             boolean isString = next.root.value().isPagedString();
-            if (isString) {
-                store.requirePagedStrings();
-            }
             if (store.cluster().isFull(next.key) && grows(next.root, replaced, previous)) {
                 throw new PageException(new Failure.CacheFull(next.key.cache()));
             }
@@ -198,7 +193,7 @@ final class RootAdmission {
             // Other nodes may have written the pages of an upload, to any quorum.
             boolean mayLackPages = !regional.isEmpty() || (previous == null && !operation.hasCreated(id));
             Fallback fallback = previous == null ? null : Fallback.of(replaced);
-            if (mayLackPages && keepsFallbacks()) {
+            if (mayLackPages && !store.cluster().ring().hasOneRegion()) {
                 // A restored string would have lost its tags.
                 boolean keepsString = isString && !operation.hasTags(next.key);
                 if (isString && operation.hasCreated(id) && Fallback.isOversizedString(replaced)) {
@@ -249,11 +244,6 @@ final class RootAdmission {
                                 : () -> writeAhead(previous == null ? next : previous, pages));
             }
         }
-    }
-
-    private boolean keepsFallbacks() {
-        Ring ring = store.cluster().ring();
-        return !ring.hasOneRegion() && ring.version() >= ClusterVersion.V5;
     }
 
     private static void requireWithinLimit(Key key, InlinePage page) {

@@ -30,7 +30,6 @@ final class StringUploads {
         if (root != null) {
             return root;
         }
-        operation.store().requirePagedStrings();
         throw new RunResult.Restart(() -> operation
                         .newRequests()
                         .beginUpload(key, level)

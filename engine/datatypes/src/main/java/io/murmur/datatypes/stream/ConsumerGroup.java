@@ -30,7 +30,7 @@ public final class ConsumerGroup {
 
     /**
      * The name of the hidden consumer that owns the {@linkplain #release released} entries. Its {@link
-     * GroupConsumer#seenMillis} counts the releases. Older nodes, and Redis after a {@code RESTORE}, treat it as
+     * GroupConsumer#seenMillis} counts the releases. After a {@code RESTORE}, Redis treats it as
      * an ordinary consumer whose entries have been idle since 1970.
      */
     public static final String RELEASED = "murmur:released";
@@ -341,11 +341,6 @@ public final class ConsumerGroup {
         prefetch(ids, RELEASED_NAME);
     }
 
-    /** Returns the first {@code limit} released entries, in the order of their IDs. */
-    public List<PendingEntry> released(long limit) {
-        return pending(StreamId.MIN, StreamId.MAX, limit, RELEASED_NAME);
-    }
-
     public long releasedCount() {
         return pendingCount(RELEASED_NAME);
     }
@@ -377,7 +372,6 @@ public final class ConsumerGroup {
     /**
      * Creates the index of pending entries by delivery time, or extends it by {@link #MAX_INDEXED_AT_ONCE} entries.
      * Later changes maintain it. Only groups that need the index have one, because it slows down each delivery.
-     * Requires cluster version 5: older nodes would not maintain it.
      */
     public void indexByTime() {
         if (StreamId.MAX.equals(lastIndexed)) {

@@ -10,7 +10,7 @@ import java.util.List;
  * sees them, and they are copied, deleted and backed up with the stream. Not thread-safe.
  *
  * <p>The ID of a delayed entry is its due time and a number that orders the entries with that time. The entry gets a new
- * ID when it is appended. Only cluster version 5 creates delayed entries.
+ * ID when it is appended.
  */
 public final class DelayedEntries {
 

@@ -1,7 +1,6 @@
 package io.murmur.datatypes.tree;
 
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import org.jspecify.annotations.Nullable;
 
 /** Supplies a {@link Root} with pages, sizes and ids. No method may block. */
@@ -15,11 +14,6 @@ public interface PageContext {
 
     /** Returns an unused id for a new collection. */
     CollectionId newId();
-
-    /** Returns the cluster version, which limits the formats that a function may write. */
-    default int clusterVersion() {
-        return ClusterVersion.V5;
-    }
 
     /** Announces a long computation. On an event loop, this may throw an exception to rerun the function elsewhere. */
     default void beforeSlowWork() {}

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The format is: the total size (8 bytes), the collection id, the next page number
  * (varint), the type's header and the top levels of the trees (each with its length), and the list of inline pages.
- * Since cluster version 5, a {@linkplain #fallback fallback} may follow, with its length.
+ * A {@linkplain #fallback fallback} may follow, with its length.
  */
 public final class StoredRoot {
 

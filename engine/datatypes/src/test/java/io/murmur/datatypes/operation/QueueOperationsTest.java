@@ -16,7 +16,6 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
@@ -30,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the operations of a queue at exact times, each with an empty page cache. */
 class QueueOperationsTest {
@@ -43,7 +40,6 @@ class QueueOperationsTest {
     private final MemoryPages disk = new MemoryPages(TreeShape.DEFAULT, () -> ID);
     private Cell.@Nullable Live cell;
     private long nowMillis = 1_800_000_000_000L;
-    private int clusterVersion = ClusterVersion.V5;
     private int pagesRead;
     private int fetches;
 
@@ -81,10 +77,8 @@ class QueueOperationsTest {
         assertThat(counts()).containsExactly(1L, 1L, 0L);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {ClusterVersion.V4, ClusterVersion.V5})
-    void redeliversWithAndWithoutTheIndexAndAfterAnUpgrade(int version) {
-        clusterVersion = version;
+    @Test
+    void redeliversReleasedAndTimedOutMessages() {
         send(Opcode.QUEUE_SEND, 4, 0);
         List<ViewElement> messages = receive(4);
         nowMillis += VISIBILITY - 1;
@@ -96,9 +90,8 @@ class QueueOperationsTest {
         nowMillis++;
         assertThat(bodies(receive(4))).containsExactly("2");
         boolean isIndexed = change(stream -> stream.groups().getFirst().isIndexedByTime());
-        assertThat(isIndexed).isEqualTo(version == ClusterVersion.V5);
+        assertThat(isIndexed).isTrue();
 
-        clusterVersion = ClusterVersion.V5;
         nowMillis += VISIBILITY - 1;
         assertThat(run(Opcode.QUEUE_AWAIT, List.of(), 0, VISIBILITY).number()).isPositive();
         assertThat(bodies(receive(4))).containsExactly("0", "1", "3");
@@ -204,13 +197,6 @@ class QueueOperationsTest {
         return EmptyQueues.isUnused(requireNonNull(cell), nowMillis + millis);
     }
 
-    @Test
-    void rejectsNewOperationsUntilTheUpgradeIsFinalized() {
-        Arguments delayed = new Arguments(ViewOperation.of(Opcode.QUEUE_SEND_DELAYED, List.of()));
-
-        assertThatThrownBy(() -> delayed.requireSupport(ClusterVersion.V4)).hasMessageContaining("finalize");
-    }
-
     private void setHistory(StreamHistory history) {
         change(stream -> {
             stream.setHistory(history);
@@ -253,7 +239,7 @@ class QueueOperationsTest {
 
     private Elements run(Opcode type, List<ViewElement> elements, long... parameters) {
         Arguments arguments = new Arguments(ViewOperation.of(type, elements, parameters));
-        return change(stream -> new QueueOperations(stream, arguments, nowMillis, nowMillis, clusterVersion).apply());
+        return change(stream -> new QueueOperations(stream, arguments, nowMillis, nowMillis).apply());
     }
 
     private <T> T change(Function<EntryStream, T> function) {

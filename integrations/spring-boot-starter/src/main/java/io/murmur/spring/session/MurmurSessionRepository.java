@@ -81,8 +81,7 @@ public final class MurmurSessionRepository implements FindByIndexNameSessionRepo
     /**
      * Returns the unexpired sessions of a user, by id. The user of a session is its attribute
      * {@link #PRINCIPAL_NAME_INDEX_NAME}, or else the name in Spring Security's context. The result has every session
-     * that keeps its id and user during the call. A session that release 0.2.0-rc.1 has stored is found once this
-     * release has saved it.
+     * that keeps its id and user during the call.
      *
      * @param indexName {@link #PRINCIPAL_NAME_INDEX_NAME}; any other index is empty
      * @param indexValue the user name, which is case-sensitive

@@ -136,8 +136,8 @@ final class SessionStore {
     }
 
     /**
-     * Returns the hash of a session's user name. The attributes decide, because an older release changes them without
-     * the index entry. The entry decides if this version of the application cannot decode them.
+     * Returns the hash of a session's user name. The attributes decide, because a stored index entry may be missing or
+     * stale. The entry decides if this version of the application cannot decode them.
      */
     private Optional<String> userOf(String id, StoredSession state) {
         MurmurSession session = new MurmurSession(this, codec, id, state);
@@ -149,7 +149,7 @@ final class SessionStore {
                 .or(() -> state.indexEntry().map(IndexEntry::user).filter(user -> session.hasUnreadableLogin()));
     }
 
-    /** Returns whether a stored session has a user but no index entry that outlives it, as after an upgrade. */
+    /** Returns whether a stored session has a user but no index entry that outlives it. */
     boolean lacksIndexEntry(String id, StoredSession state) {
         return !SessionIndex.covers(id, state) && userOf(id, state).isPresent();
     }

@@ -313,9 +313,8 @@ class SessionIndexTest {
         assertThat(other.findByPrincipalName("ada")).containsOnlyKeys(newId);
     }
 
-    /** Release 0.2.0-rc.1 stores the same format, but treats the index entry as an attribute that it cannot decode. */
     @Test
-    void indexesSessionOfOlderReleaseOnFirstUse() {
+    void indexesUnindexedSessionOnFirstUse() {
         StoredSession old = new StoredSession(now, now, TIMEOUT, Map.of(CONTEXT, JAVA.encode(context("ada"))));
         entries.put("session:old", old.encode());
         assertThat(idsOf("ada")).isEmpty();

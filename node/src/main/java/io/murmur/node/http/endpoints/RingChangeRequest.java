@@ -68,7 +68,6 @@ final class RingChangeRequest {
             case "move" -> move();
             case "replicas" -> replicas();
             case "abort" -> abort();
-            case "test-only" -> new RingChange.TestOnly(member().id());
             default ->
                 throw HttpStatusException.badRequest(
                         (kind.isEmpty() ? "\"change\" is missing" : "'" + kind + "' is not a valid change")

@@ -10,14 +10,11 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.pubsub.MessageOrigin;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +25,6 @@ public final class NodeKeyEvents {
 
     private final Channels channels;
     private final KeyspaceNotifier notifier;
-    private final Supplier<@Nullable Ring> ring;
     private final Caches caches;
     private final String defaultCache;
     private final boolean routesByPrefix;
@@ -36,18 +32,11 @@ public final class NodeKeyEvents {
     /**
      * Creates a publisher of notifications.
      *
-     * @param ring supplies the current ring, or null if there is none yet
      * @param defaultCache the setting {@code resp.cache}
      * @param routesByPrefix the setting {@code resp.cache-by-prefix}
      */
-    public NodeKeyEvents(
-            Channels channels,
-            Supplier<@Nullable Ring> ring,
-            Caches caches,
-            String defaultCache,
-            boolean routesByPrefix) {
+    public NodeKeyEvents(Channels channels, Caches caches, String defaultCache, boolean routesByPrefix) {
         this.channels = channels;
-        this.ring = ring;
         this.notifier = new KeyspaceNotifier(channels::publish);
         this.caches = caches;
         this.defaultCache = defaultCache;
@@ -114,9 +103,7 @@ public final class NodeKeyEvents {
         private void publish(Key key, Publication notification) {
             if (published == null) {
                 published = HashMultiset.create();
-                Ring current = ring.get();
-                boolean supportsOrigins = current != null && current.version() >= ClusterVersion.V5;
-                writeId = supportsOrigins ? NonRedisWrites.writeId(request) : null;
+                writeId = NonRedisWrites.writeId(request);
             }
             if (writeId == null) {
                 channels.publish(notification);

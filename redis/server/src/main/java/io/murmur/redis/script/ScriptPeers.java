@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.PubSubBackend;
 
@@ -19,11 +18,6 @@ final class ScriptPeers implements ScriptStore.Peers {
 
     ScriptPeers(Backend backend) {
         this.backend = backend;
-    }
-
-    @Override
-    public boolean canListScripts() {
-        return backend.data().ring().version() >= ClusterVersion.V5;
     }
 
     @Override

@@ -54,11 +54,6 @@ final class ScriptStore {
     /** The other nodes of the cluster. The default methods are those of a node without peers. */
     interface Peers {
 
-        /** Returns whether the cluster version allows listing the keys of scripts. */
-        default boolean canListScripts() {
-            return false;
-        }
-
         /** Notifies the other nodes of a flush, best effort. */
         default void announceFlush() {}
 
@@ -270,15 +265,11 @@ final class ScriptStore {
                 callback.run();
             });
         };
-        if (peers.canListScripts()) {
-            FullKeyScan.listAll(
-                    keyspace,
-                    onScripts(call),
-                    page -> page.forEach(key -> digests.add(new String(key.bytes(), StandardCharsets.US_ASCII))),
-                    delete);
-        } else {
-            delete.run();
-        }
+        FullKeyScan.listAll(
+                keyspace,
+                onScripts(call),
+                page -> page.forEach(key -> digests.add(new String(key.bytes(), StandardCharsets.US_ASCII))),
+                delete);
     }
 
     private void dropCached() {

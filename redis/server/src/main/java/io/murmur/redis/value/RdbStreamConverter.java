@@ -7,7 +7,6 @@ import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.model.Limits;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
@@ -32,18 +31,13 @@ final class RdbStreamConverter {
     /**
      * Appends the dumped entries to a stream that has no groups, and adds the dumped history and groups.
      *
-     * @throws CommandException if an entry or a name is too long, a group occurs twice, or the cluster version
-     *     has no delayed entries
+     * @throws CommandException if an entry or a name is too long, or a group occurs twice
      */
-    static void restore(RedisValue.Stream dumped, EntryStream stream, int clusterVersion) {
+    static void restore(RedisValue.Stream dumped, EntryStream stream) {
         dumped.entries().forEach(entry -> add(entry, stream));
         stream.setHistory(dumped.history());
         for (RedisValue.Group source : dumped.groups()) {
             if (ConsumerGroup.isDelayed(source.name())) {
-                if (clusterVersion < ClusterVersion.V5) {
-                    throw new CommandException(
-                            "ERR " + ClusterVersion.notFinalized("a stream with delayed messages", ClusterVersion.V5));
-                }
                 stream.delayed()
                         .addAll(source.consumers().stream()
                                 .map(RdbStreamConverter::delayedEntry)

@@ -47,7 +47,7 @@ public final class RdbValueConverter {
             }
             case RedisValue.Stream source -> {
                 EntryStream stream = EntryStream.empty(pages);
-                RdbStreamConverter.restore(source, stream, pages.clusterVersion());
+                RdbStreamConverter.restore(source, stream);
                 yield stream.encode();
             }
             case RedisValue.Fields fields -> {

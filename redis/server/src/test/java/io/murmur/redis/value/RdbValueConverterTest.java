@@ -1,7 +1,6 @@
 package io.murmur.redis.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.GroupConsumer;
@@ -13,14 +12,13 @@ import io.murmur.datatypes.tree.Page;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.TreeShape;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.rdb.RedisValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class RdbValueConverterTest {
-    private record EmptyPages(int clusterVersion) implements PageContext {
+    private record EmptyPages() implements PageContext {
         @Override
         public TreeShape shape() {
             return TreeShape.DEFAULT;
@@ -38,7 +36,7 @@ class RdbValueConverterTest {
     }
 
     @Test
-    void restoresDelayedEntriesOnlyFromClusterVersion5() {
+    void restoresDelayedEntries() {
         StreamEntry entry = new StreamEntry(new StreamId(1, 0), List.of(new byte[1], new byte[1]));
         RedisValue.Group delayed = new RedisValue.Group(
                 RdbStreamConverter.DELAYED_GROUP,
@@ -49,10 +47,7 @@ class RdbValueConverterTest {
         RedisValue dump =
                 new RedisValue.Stream(List.of(), new StreamHistory(StreamId.MIN, StreamId.MIN, 0), List.of(delayed));
 
-        assertThat(RdbValueConverter.fromRedis(dump, new EmptyPages(ClusterVersion.V5))
-                        .isCollection())
+        assertThat(RdbValueConverter.fromRedis(dump, new EmptyPages()).isCollection())
                 .isTrue();
-        assertThatThrownBy(() -> RdbValueConverter.fromRedis(dump, new EmptyPages(ClusterVersion.V4)))
-                .hasMessageContaining("delayed messages");
     }
 }

@@ -20,10 +20,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +30,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -48,9 +43,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Rolls a cluster from the {@link PreviousRelease} to the next build, back, and up again, and then finalizes the
- * upgrade. The next build is this one with {@link ClusterVersion#TEST_ONLY}. Clients of both builds run throughout: no
- * request may fail, and nothing may be lost. Logs are in {@code target/upgrade}.
+ * Rolls a cluster from the {@link PreviousRelease} to this build, back, and up again, and then finalizes the upgrade.
+ * If both have the same cluster version, this build runs with {@link ClusterVersion#TEST_ONLY}. Clients of both builds
+ * run throughout: no request may fail, and nothing may be lost. Logs are in {@code target/upgrade}.
  */
 @Tag("upgrade")
 class RollingUpgradeTest {
@@ -59,7 +54,6 @@ class RollingUpgradeTest {
     private static final int NEWCOMER = NODES;
     private static final Path FOLDER = Path.of("target", "upgrade");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-    private static final Build NEXT = new Build(CLASS_PATH, true);
     private static final String MAIN = Main.class.getName();
     private static final List<String> JVM_FLAGS = List.of("-ea:io.murmur...", "-Xmx256m", "-XX:TieredStopAtLevel=1");
 
@@ -77,6 +71,7 @@ class RollingUpgradeTest {
 
     private final Build[] builds = new Build[NODES + 1];
     private final Map<String, Process> workers = new LinkedHashMap<>();
+    private int nextVersion;
     private int listedKeys;
     private int collectionSize;
     private final LocalCluster cluster =
@@ -105,35 +100,34 @@ class RollingUpgradeTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void rollsUpAndBackAndFinalizesWithoutFailedRequests() throws Exception {
-        Optional<PreviousRelease> release = PreviousRelease.find();
-        Build previous = new Build(release.isPresent() ? release.get().classPath() : CLASS_PATH, false);
+        Build previous = new Build(PreviousRelease.find().orElseThrow().classPath(), false);
         Arrays.fill(builds, previous);
         cluster.checkPorts();
         cluster.prepareFolder();
         cluster.startFounders();
         awaitHealthy();
+        Build next = new Build(CLASS_PATH, clusterVersion(0) == ClusterVersion.RELEASED.newest());
+        nextVersion = clusterVersion(0) + 1;
         startWorker("old-client", previous);
-        startWorker("new-client", NEXT);
+        startWorker("new-client", next);
         awaitProgress();
         assertCollectionsGrow(0);
 
-        restart(0, NEXT);
+        restart(0, next);
         assertThat(murmur(0, "upgrade", "status")).contains("next: upgrade b, c");
-        assertThat(slotMapHasRedisPort(0)).isTrue();
         assertThat(murmur(1, "upgrade", "finalize")).contains("not supported by 'b', 'c'");
-        assertThat(useNewFeature().body()).contains("needs cluster version " + ClusterVersion.TEST_ONLY);
         // The previous release must read a ring that this build has proposed and stored.
         murmur(0, "cache", "create", "added", "--ttl", "1h");
-        restart(1, NEXT);
+        restart(1, next);
         assertContendedTransactionsAreExact("mixed");
-        restart(2, NEXT);
+        restart(2, next);
         roll(previous);
         assertThat(murmur(0, "cache", "list")).contains("added");
-        roll(NEXT);
+        roll(next);
 
         assertThat(murmur(0, "upgrade", "finalize")).contains("is finalized");
         for (int node : List.of(0, 1, 2)) {
-            Nodes.await("the new version has spread", () -> clusterVersion(node) == ClusterVersion.TEST_ONLY);
+            Nodes.await("the new version has spread", () -> clusterVersion(node) == nextVersion);
         }
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
 
@@ -141,12 +135,9 @@ class RollingUpgradeTest {
             assertCountsAndMatchesKeys(node);
             assertCollectionsGrow(node);
         }
-        assertThat(useNewFeature().statusCode()).isEqualTo(202);
         assertContendedTransactionsAreExact("finalized");
         startWorker("late-old-client", previous);
-        assertRefusesFinalizedCluster(previous);
-        // Only the node that has restarted directs cluster clients to its cluster-mode port.
-        assertThat(List.of(slotMapHasRedisPort(0), slotMapHasRedisPort(2))).containsExactly(true, false);
+        assertRefusesFinalizedCluster(previous, next);
         awaitProgress();
         assertNothingLost();
     }
@@ -186,12 +177,13 @@ class RollingUpgradeTest {
         return commands.exec().get(1);
     }
 
-    private void assertRefusesFinalizedCluster(Build previous) throws Exception {
+    private void assertRefusesFinalizedCluster(Build previous, Build next) throws Exception {
         String backups = FOLDER.resolve("backups").toString();
         tellWorkers(Command.SLOW_DOWN);
         cluster.start(NEWCOMER);
-        assertThat(murmur(1, "backup", "create", backups)).contains("which is newer");
-        assertThat(java("backup", NEXT, MAIN, "backup", "create", backups, http())
+        assertFailsAsNewer(
+                java("old-backup", previous, MAIN, "backup", "create", backups, http()), "old-backup", "the cluster");
+        assertThat(java("backup", next, MAIN, "backup", "create", backups, http())
                         .waitFor())
                 .as(log("backup"))
                 .isZero();
@@ -203,14 +195,13 @@ class RollingUpgradeTest {
         startNode(2, previous);
         assertFailsAsNewer(cluster.process(2), "c", "the data directory");
         assertThat(hashFiles(FOLDER.resolve("c"))).isEqualTo(before);
-        startAndAwaitHealthy(2, NEXT);
+        startAndAwaitHealthy(2, next);
     }
 
-    private static void assertFailsAsNewer(Process process, String name, String subject) throws IOException {
+    private void assertFailsAsNewer(Process process, String name, String subject) throws IOException {
         Nodes.await(name + " exits", () -> !process.isAlive());
         assertThat(process.exitValue()).isNotZero();
-        assertThat(log(name))
-                .contains(subject + " has cluster version " + ClusterVersion.TEST_ONLY + ", which is newer");
+        assertThat(log(name)).contains(subject + " has cluster version " + nextVersion + ", which is newer");
     }
 
     private void assertNothingLost() throws IOException, InterruptedException {
@@ -262,13 +253,6 @@ class RollingUpgradeTest {
         }
     }
 
-    /** Returns whether a node lists itself with its Redis port in {@code CLUSTER NODES}. */
-    private boolean slotMapHasRedisPort(int node) {
-        try (RedisClient client = RedisClient.create("redis://127.0.0.1:" + cluster.respPort(node))) {
-            return client.connect().sync().clusterNodes().contains(":" + cluster.respPort(node) + "@");
-        }
-    }
-
     /** Adds to a large collection of each type, and checks its elements. */
     private void assertCollectionsGrow(int node) {
         int previousSize = collectionSize;
@@ -288,19 +272,6 @@ class RollingUpgradeTest {
             assertThat(redis.hkeys("hash")).containsExactlyInAnyOrderElementsOf(all);
             assertThat(redis.smembers("set")).containsExactlyInAnyOrderElementsOf(all);
             assertThat(redis.zrange("zset", 0, -1)).isEqualTo(all);
-        }
-    }
-
-    /** Requests the only feature of the test version through the first node. */
-    private HttpResponse<String> useNewFeature() throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("http://" + cluster.host(0) + ":" + cluster.httpPort(0) + "/ring/changes"))
-                .header("Authorization", "Bearer " + cluster.httpToken(0))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString("{\"change\": \"test-only\", \"node\": \"a\"}"))
-                .build();
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            return http.send(request, HttpResponse.BodyHandlers.ofString());
         }
     }
 

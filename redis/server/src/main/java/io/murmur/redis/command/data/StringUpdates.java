@@ -21,8 +21,7 @@ final class StringUpdates {
     static final String NAN_OR_INFINITY = "ERR increment would produce NaN or Infinity";
 
     private static final String TOO_LONG_FOR_CELL =
-            "ERR string exceeds maximum allowed size: it may have 8 MiB while it has tags, or until the cluster's"
-                    + " upgrade is finalized";
+            "ERR string exceeds maximum allowed size: it may have 8 MiB while it has tags";
     private static final String PART_TOO_LONG =
             "ERR APPEND and SETRANGE write at most " + (Keyspace.MAX_VALUE_BYTES >> 20) + " MiB; split the command";
 

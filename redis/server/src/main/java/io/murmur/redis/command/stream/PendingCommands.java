@@ -7,7 +7,6 @@ import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.GroupConsumer;
 import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -15,18 +14,15 @@ import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.IntSupplier;
 import java.util.function.LongUnaryOperator;
 
 /** Implements XACK, XNACK and XPENDING. */
 final class PendingCommands {
 
     private final StreamAccessor streams;
-    private final IntSupplier clusterVersion;
 
-    PendingCommands(StreamAccessor streams, IntSupplier clusterVersion) {
+    PendingCommands(StreamAccessor streams) {
         this.streams = streams;
-        this.clusterVersion = clusterVersion;
     }
 
     void acknowledge(CommandCall call) {
@@ -44,9 +40,6 @@ final class PendingCommands {
 
     void release(CommandCall call) {
         Release release = Release.of(call.request());
-        if (clusterVersion.getAsInt() < ClusterVersion.V5) {
-            throw new CommandException("ERR " + ClusterVersion.notFinalized("XNACK", ClusterVersion.V5));
-        }
         streams.update(call, 1, stream -> {
             ConsumerGroup group = StreamAccessor.group(stream, call.request());
             group.prefetchForRelease(release.ids());

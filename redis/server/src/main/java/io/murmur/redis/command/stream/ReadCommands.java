@@ -8,7 +8,6 @@ import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamId;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Cell;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +37,11 @@ final class ReadCommands {
     private final Keyspace keyspace;
     private final StreamAccessor streams;
     private final KeyWaiters waiters;
-    private final IntSupplier clusterVersion;
 
-    ReadCommands(Keyspace keyspace, StreamAccessor streams, KeyWaiters waiters, IntSupplier clusterVersion) {
+    ReadCommands(Keyspace keyspace, StreamAccessor streams, KeyWaiters waiters) {
         this.keyspace = keyspace;
         this.streams = streams;
         this.waiters = waiters;
-        this.clusterVersion = clusterVersion;
     }
 
     void read(CommandCall call) {
@@ -54,9 +50,6 @@ final class ReadCommands {
 
     void readGroup(CommandCall call) {
         ReadArguments arguments = ReadArguments.of(call.request(), true);
-        if (arguments.claimsIdleEntries() && clusterVersion.getAsInt() < ClusterVersion.V5) {
-            throw new CommandException("ERR " + ClusterVersion.notFinalized("the CLAIM option", ClusterVersion.V5));
-        }
         new GroupRead(call, arguments).start();
     }
 

@@ -7,7 +7,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.KeyPositions;
 import java.util.List;
-import java.util.function.IntSupplier;
 
 /** Defines the stream commands of Redis 8 and Valkey 9. */
 public final class StreamCommands implements CommandGroup {
@@ -24,15 +23,14 @@ public final class StreamCommands implements CommandGroup {
      * Creates the commands.
      *
      * @param maxBytes the maximum size of an entry
-     * @param clusterVersion supplies the ring's current version
      */
-    public StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes, IntSupplier clusterVersion) {
+    public StreamCommands(Keyspace keyspace, KeyWaiters waiters, int maxBytes) {
         StreamAccessor streams = new StreamAccessor(keyspace);
         this.entries = new EntryCommands(streams, maxBytes);
         this.deletions = new DeleteCommands(streams);
-        this.reads = new ReadCommands(keyspace, streams, waiters, clusterVersion);
+        this.reads = new ReadCommands(keyspace, streams, waiters);
         this.groups = new GroupCommands(streams);
-        this.pending = new PendingCommands(streams, clusterVersion);
+        this.pending = new PendingCommands(streams);
         this.claims = new ClaimCommands(streams);
         this.info = new InfoCommands(streams);
     }

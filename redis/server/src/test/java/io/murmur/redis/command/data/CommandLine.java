@@ -9,7 +9,6 @@ import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.Commands;
@@ -58,8 +57,6 @@ public final class CommandLine {
     /** Decides whether the node has memory for a reply of a size. */
     public LongPredicate hasReplyMemory = bytes -> true;
 
-    public int clusterVersion = ClusterVersion.RELEASED.newest();
-
     private final Commands commands;
     private final ClientSession session;
 
@@ -94,7 +91,7 @@ public final class CommandLine {
                 .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
                 .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keys))
                 .putAll(DataCommands.of(keys, databases, maxBytes, waiters, key -> -1, new Random(3)))
-                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES, () -> clusterVersion))
+                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES))
                 .build());
         DefaultEventLoop loop = new DefaultEventLoop(new DefaultThreadFactory("command-line", true));
         session = new ClientSession(1, loop, cache, new StubConnection() {

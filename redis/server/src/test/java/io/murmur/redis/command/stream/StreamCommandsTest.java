@@ -3,7 +3,6 @@ package io.murmur.redis.command.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.redis.command.data.CommandLine;
 import io.murmur.redis.command.data.Transcript;
 import io.murmur.redis.resp.CommandRequest;
@@ -87,14 +86,6 @@ class StreamCommandsTest {
         assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 100 STREAMS s >"))
                 .isEqualTo("nil");
         assertThat(atomicOperations).containsExactly(0);
-    }
-
-    @Test
-    void claimOptionAndXnackNeedFinalizedUpgrade() {
-        fill(1);
-        commands.clusterVersion = ClusterVersion.V4;
-        assertThat(commands.execute("XREADGROUP GROUP g a CLAIM 0 STREAMS s >")).contains("murmur upgrade finalize");
-        assertThat(commands.execute("XNACK s g FAIL IDS 1 1 FORCE")).contains("murmur upgrade finalize");
     }
 
     @Test
