@@ -166,6 +166,7 @@ final class SourceCall implements PeerCalls.ReplyHandler {
             case Failure.BadRequest ignored -> fail(failure.message());
             case Failure.Forbidden ignored -> fail(failure.message());
             case Failure.CacheFull ignored -> fail(failure.message());
+            case Failure.Superseded ignored -> fail(failure.message());
             case Failure.Unavailable ignored -> fail(failure.message());
             case Failure.Timeout ignored -> fail(failure.message());
             case Failure.ClockDrift ignored -> fail(failure.message());

@@ -109,11 +109,15 @@ public final class Latencies {
         if (!isLongPoll(request, reply)) {
             record(operation(request), nanos);
         }
-        if (reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed failed) {
+        if (reply instanceof ClientReply.One one
+                && one.result() instanceof ClientReply.Failed failed
+                && !ClientReply.isSuperseded(failed)) {
             recordFailure(failed.failure());
         } else if (reply instanceof ClientReply.Many many) {
             for (ClientReply.Result result : many.results()) {
-                if (result instanceof ClientReply.Failed failed && !failed.equals(ClientReply.Failed.REPLY_FULL)) {
+                if (result instanceof ClientReply.Failed failed
+                        && !failed.equals(ClientReply.Failed.REPLY_FULL)
+                        && !ClientReply.isSuperseded(failed)) {
                     recordFailure(failed.failure());
                     return;
                 }

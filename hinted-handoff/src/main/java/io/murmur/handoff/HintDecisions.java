@@ -86,6 +86,7 @@ final class HintDecisions {
             case Failure.BadRequest ignored -> DeliveryResult.REJECTED;
             case Failure.Forbidden ignored -> DeliveryResult.REJECTED;
             case Failure.CacheFull ignored -> DeliveryResult.REJECTED;
+            case Failure.Superseded ignored -> DeliveryResult.REJECTED;
         };
     }
 }

@@ -6,6 +6,7 @@ import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.pubsub.Delivery;
 import java.util.Collections;
@@ -31,12 +32,22 @@ public sealed interface ClientReply extends Message.Reply {
                     PubSubResult,
                     Failed {}
 
+    /** Returns whether a result asks the client for a higher version. */
+    static boolean isSuperseded(Result result) {
+        return result instanceof Failed failed && failed.failure() instanceof Failure.Superseded;
+    }
+
     /**
      * A reply with a single result.
      *
      * @param trace the request's trace, or null if none was requested or no replica was contacted
      */
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
+
+        @Override
+        public int sinceVersion() {
+            return isSuperseded(result) ? ClusterVersion.V6 : ClusterVersion.V5;
+        }
 
         /** Creates a reply without a trace. */
         public One(long id, long epoch, Result result) {
@@ -45,7 +56,12 @@ public sealed interface ClientReply extends Message.Reply {
     }
 
     /** The results of a GetAll, PutAll, BulkPut or DeleteAll, in the order of its keys. */
-    record Many(long id, long epoch, List<Result> results) implements ClientReply {}
+    record Many(long id, long epoch, List<Result> results) implements ClientReply {
+        @Override
+        public int sinceVersion() {
+            return results.stream().anyMatch(ClientReply::isSuperseded) ? ClusterVersion.V6 : ClusterVersion.V5;
+        }
+    }
 
     /**
      * Returns the coordinator's ring and time.

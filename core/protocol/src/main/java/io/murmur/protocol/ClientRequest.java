@@ -41,6 +41,16 @@ public sealed interface ClientRequest extends Message.Request {
         return null;
     }
 
+    /** Returns the identity of a write across its attempts, or null if the request has none. */
+    default @Nullable IdempotencyKey origin() {
+        return null;
+    }
+
+    @Override
+    default int sinceVersion() {
+        return IdempotencyKey.sinceVersion(origin());
+    }
+
     /** A read or a write of one key. It can be sent alone, or as a {@link Step} of a transaction. */
     sealed interface OneKey extends ClientRequest {
         Key key();

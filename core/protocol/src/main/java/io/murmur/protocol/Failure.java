@@ -1,5 +1,6 @@
 package io.murmur.protocol;
 
+import io.murmur.model.Version;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ public sealed interface Failure {
     /** Returns a one-line description of the failure and its remedy. */
     String message();
 
-    /** The {@linkplain #name() names} of all failure types. */
+    /** The {@linkplain #name() names} of the failure types that applications can see. */
     List<String> NAMES = List.of(
             "unavailable",
             "timeout",
@@ -60,6 +61,9 @@ public sealed interface Failure {
         }
         if (this instanceof CacheFull) {
             return "cache-full";
+        }
+        if (this instanceof Superseded) {
+            return "superseded";
         }
         throw new IllegalStateException("unknown failure type: " + this);
     }
@@ -226,6 +230,21 @@ public sealed interface Failure {
         @Override
         public String message() {
             return "forbidden: " + detail;
+        }
+    }
+
+    /**
+     * Asks the client to send its write again with a version above {@code version}. Only a request with a {@linkplain
+     * IdempotencyKey#clientId client id} gets this reply, and applications never see it.
+     *
+     * @param effect {@code UNKNOWN} for a plain write, which replicas may have stored with its old version. {@code NONE}
+     *     for a Paxos operation: this attempt has proposed nothing, but the replicas cannot prove the same for other
+     *     attempts. The client may then change the version only if it knows that none of them had an effect
+     */
+    record Superseded(Version version, Effect effect) implements Failure {
+        @Override
+        public String message() {
+            return "superseded: a replica has a newer version; send the write again with a version above " + version;
         }
     }
 

@@ -124,7 +124,7 @@ public final class CallTimes {
         }
         boolean isDelayed = clock.wallMillis() - clientOrigin.version().wallMillis() >= POSSIBLE_RETRY_AGE_MILLIS
                 || clock.monotonicNanos() - clientOrigin.sinceNanos() > MIN_CLIENT_RETRY_NANOS;
-        return isDelayed ? new IdempotencyKey(clientOrigin.version(), clientOrigin.sinceNanos(), true) : clientOrigin;
+        return isDelayed ? clientOrigin.asRetry() : clientOrigin;
     }
 
     /**

@@ -400,6 +400,7 @@ public final class TraceRecorder {
             case Failure.BadRequest f -> new Failure.BadRequest(truncate(f.detail()));
             case Failure.Forbidden f -> new Failure.Forbidden(truncate(f.detail()));
             case Failure.CacheFull f -> f;
+            case Failure.Superseded f -> f;
             case Failure.Unavailable f -> f;
             case Failure.Timeout f -> f;
             case Failure.StaleRing f -> f;

@@ -28,6 +28,7 @@ public final class QuorumFailures {
             case Failure.BadRequest f -> f;
             case Failure.Forbidden f -> f;
             case Failure.CacheFull f -> f;
+            case Failure.Superseded f -> new Failure.Superseded(f.version(), Effect.NONE);
             case Failure.Unavailable f -> f;
         };
     }
@@ -51,6 +52,8 @@ public final class QuorumFailures {
             case Failure.CacheFull f -> new Failure.StorageFailed(f.message(), Effect.UNKNOWN);
             case Failure.Unavailable ignored -> timeout;
             case Failure.Timeout ignored -> timeout;
+            // With an unknown effect, it would make the client repeat the operation under a new id.
+            case Failure.Superseded ignored -> timeout;
         };
     }
 
@@ -69,6 +72,7 @@ public final class QuorumFailures {
             case Failure.BadRequest ignored -> false;
             case Failure.Forbidden ignored -> false;
             case Failure.CacheFull ignored -> false;
+            case Failure.Superseded ignored -> false;
         };
     }
 

@@ -125,7 +125,7 @@ public final class CasCall<R> {
     /** Marks the operation as a possible retry, so that replicas check whether it has already been applied. */
     void markPossibleRetry() {
         if (origin != null && !origin.isRetry()) {
-            origin = new IdempotencyKey(origin.version(), origin.sinceNanos(), true);
+            origin = origin.asRetry();
         }
     }
 

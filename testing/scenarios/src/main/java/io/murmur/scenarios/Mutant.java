@@ -2811,7 +2811,10 @@ enum Mutant {
             Version version = origin.version();
             return origin.isRetry()
                     ? new IdempotencyKey(
-                            new Version(version.timestamp() + 1, version.node()), origin.sinceNanos(), false)
+                            new Version(version.timestamp() + 1, version.node()),
+                            origin.sinceNanos(),
+                            false,
+                            origin.clientId())
                     : origin;
         }
     },
@@ -3008,7 +3011,7 @@ enum Mutant {
         @Override
         ClientRequest.Commit mutateCommit(ClientRequest.Commit commit, NodeEnvironment environment) {
             IdempotencyKey origin = Objects.requireNonNull(commit.origin());
-            IdempotencyKey first = new IdempotencyKey(origin.version(), origin.sinceNanos(), false);
+            IdempotencyKey first = new IdempotencyKey(origin.version(), origin.sinceNanos(), false, origin.clientId());
             return rewritten(commit, commit.steps(), commit.commitId(), first);
         }
     },
@@ -3036,7 +3039,7 @@ enum Mutant {
                     commit,
                     commit.steps(),
                     commit.commitId(),
-                    new IdempotencyKey(now, origin.sinceNanos(), origin.isRetry()));
+                    new IdempotencyKey(now, origin.sinceNanos(), origin.isRetry(), origin.clientId()));
         }
     },
 
@@ -3094,7 +3097,7 @@ enum Mutant {
         @Override
         IdempotencyKey mutateOrigin(IdempotencyKey origin) {
             Version name = new Version(origin.version().timestamp() >>> 20 << 20, new NodeId(0, 0));
-            return new IdempotencyKey(name, origin.sinceNanos(), origin.isRetry());
+            return new IdempotencyKey(name, origin.sinceNanos(), origin.isRetry(), origin.hasClientId() ? 1 : 0);
         }
     },
 

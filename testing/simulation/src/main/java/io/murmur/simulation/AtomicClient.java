@@ -71,15 +71,17 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
                 ClusterScenario.CLIENT_TIMEOUT, () -> complete(call, number, invokedNanos, new Unknown("no reply")));
         // As with real clients, the version includes the client's ID, because timestamps may collide.
         Version version = stamp(skewMillis, new NodeId(1, name.hashCode()));
-        attempt(new Attempt(call, number, invokedNanos, version, timeout), call.coordinator(), 1);
+        attempt(new Attempt(call, number, invokedNanos, version, world.clientId(name), timeout), call.coordinator(), 1);
     }
 
-    private record Attempt(Call call, int number, long invokedNanos, Version version, Duration timeout) {}
+    private record Attempt(
+            Call call, int number, long invokedNanos, Version version, long clientId, Duration timeout) {}
 
     private void attempt(Attempt attempt, NodeId coordinator, int count) {
         attempts = count;
         Call call = attempt.call();
-        IdempotencyKey origin = isRetrying ? new IdempotencyKey(attempt.version(), 0, count > 1) : null;
+        IdempotencyKey origin =
+                isRetrying ? new IdempotencyKey(attempt.version(), 0, count > 1, attempt.clientId()) : null;
         afterLatency(() -> world.runInProcess(
                 coordinator,
                 process -> process.change(

@@ -44,7 +44,16 @@ final class RetryingClient extends ClientProcess {
             int retries,
             Predicate<ClientReply.@Nullable Result> isRetried,
             Callback callback) {
-        attempt(requests, new IdempotencyKey(versions.stamp(), world.nowNanos(), false), retries, isRetried, callback);
+        attempt(
+                requests,
+                new IdempotencyKey(
+                        versions.stamp(),
+                        world.nowNanos(),
+                        false,
+                        world.clientId(environment.id().toString())),
+                retries,
+                isRetried,
+                callback);
     }
 
     private void attempt(
@@ -57,7 +66,7 @@ final class RetryingClient extends ClientProcess {
         Duration timeout = retries > 0 ? RETRY_DELAY : Duration.ofNanos(deadlineNanos - world.nowNanos());
         send(coordinators.get(), timeout, (id, ignored) -> requests.create(id, deadlineNanos, origin), reply -> {
             if (retries > 0 && isRetried.test(resultOf(reply)) && world.nowNanos() < deadlineNanos) {
-                IdempotencyKey retry = new IdempotencyKey(origin.version(), origin.sinceNanos(), true);
+                IdempotencyKey retry = origin.asRetry();
                 attempt(requests, retry, retries - 1, isRetried, callback);
             } else {
                 callback.onDone(resultOf(reply), origin.isRetry());

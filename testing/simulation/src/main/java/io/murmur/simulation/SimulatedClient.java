@@ -35,6 +35,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
 
     private long lastId;
     private long firstId;
+    private long clientId;
     private long invokedNanos;
     private boolean wasRetried;
     private @Nullable Version version;
@@ -63,6 +64,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
         firstId = lastId + 1;
         invokedNanos = world.nowNanos();
         wasRetried = false;
+        clientId = world.clientId(name);
         version = stamp(skewMillis, call.coordinator());
         timeoutTimer = environment.timers().after(CLIENT_TIMEOUT, this::onTimeout);
         send(call, call.coordinator());
@@ -72,7 +74,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
         lastId++;
         long deadlineNanos =
                 environment.clock().monotonicNanos() + CLIENT_TIMEOUT.toNanos() - (world.nowNanos() - invokedNanos);
-        IdempotencyKey origin = new IdempotencyKey(Objects.requireNonNull(version), invokedNanos, wasRetried);
+        IdempotencyKey origin = new IdempotencyKey(Objects.requireNonNull(version), invokedNanos, wasRetried, clientId);
         environment.network().send(coordinator, call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
         if (isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
             retryTimer = environment.timers().after(retryDelay(), () -> retry(call));

@@ -51,6 +51,7 @@ public final class PendingCall {
     /** The write's version, chosen before the first attempt; null for reads. */
     private @Nullable Version version;
 
+    private long clientId;
     private long startNanos;
 
     /** The future that must succeed before this request is routed, or null. */
@@ -287,7 +288,8 @@ public final class PendingCall {
         return isWrite && version == null;
     }
 
-    void assignVersion(Version chosen, long nowNanos) {
+    void assignVersion(Version chosen, long client, long nowNanos) {
+        clientId = client;
         version = chosen;
         startNanos = nowNanos;
     }
@@ -316,7 +318,7 @@ public final class PendingCall {
                 id,
                 epoch,
                 nodeDeadlineNanos,
-                chosen == null ? null : new IdempotencyKey(chosen, startNanos, mayHaveHappened));
+                chosen == null ? null : new IdempotencyKey(chosen, startNanos, mayHaveHappened, clientId));
     }
 
     /**

@@ -287,9 +287,12 @@ public final class Router implements Link.Listener {
                                     + " could be reached in time",
                             call.effect()));
         } else {
-            if (call.needsVersion() && known.ring() != null) {
+            Ring ring = known.ring();
+            if (call.needsVersion() && ring != null) {
                 call.assignVersion(
-                        call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now), now);
+                        call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now),
+                        versions.clientId(ring),
+                        now);
             }
             Link link = links.choose(call, known.ring(), pending.get() > 1, now);
             call.setSendBufferFull(

@@ -2,6 +2,8 @@ package io.murmur.client.internal.connection;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import java.util.random.RandomGenerator;
 
 /**
@@ -34,6 +36,11 @@ final class VersionGenerator {
     VersionGenerator(RandomGenerator random) {
         this.random = random;
         this.self = new NodeId(random.nextLong(), random.nextLong());
+    }
+
+    /** Returns the client id for a write that starts with the given ring. It is 0 before cluster version 6. */
+    long clientId(Ring ring) {
+        return ring.version() < ClusterVersion.V6 ? 0 : self.low() | 1;
     }
 
     /** Synchronizes with the cluster time that a node has just reported. */

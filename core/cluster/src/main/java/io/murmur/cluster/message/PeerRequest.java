@@ -5,6 +5,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -39,6 +40,11 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         /** Creates a write that copies a cell from another replica. */
         public Write(long id, long epoch, long deadlineNanos, Key key, Cell cell) {
             this(id, epoch, deadlineNanos, key, cell, null);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return IdempotencyKey.sinceVersion(origin);
         }
     }
 
@@ -105,6 +111,14 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         /** Creates a Prepare that queries no retried operations. */
         public Prepare(long id, long epoch, long deadlineNanos, Key key, Version ballot, @Nullable Version since) {
             this(id, epoch, deadlineNanos, key, ballot, since, List.of());
+        }
+
+        @Override
+        public int sinceVersion() {
+            return operations.stream()
+                    .mapToInt(IdempotencyKey::sinceVersion)
+                    .max()
+                    .orElse(ClusterVersion.V5);
         }
     }
 

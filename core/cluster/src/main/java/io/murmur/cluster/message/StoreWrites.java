@@ -1,6 +1,7 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import java.util.List;
 
@@ -19,5 +20,10 @@ public record StoreWrites(long id, long epoch, long deadlineNanos, List<PeerRequ
     @Override
     public List<Key> orderingKeys() {
         return writes.stream().map(PeerRequest.Write::key).toList();
+    }
+
+    @Override
+    public int sinceVersion() {
+        return writes.stream().mapToInt(PeerRequest::sinceVersion).max().orElse(ClusterVersion.V5);
     }
 }

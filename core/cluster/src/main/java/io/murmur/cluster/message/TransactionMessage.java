@@ -39,6 +39,11 @@ public sealed interface TransactionMessage extends PeerMessage {
         public List<Key> orderingKeys() {
             return requests.stream().map(PeerRequest::key).toList();
         }
+
+        @Override
+        public int sinceVersion() {
+            return requests.stream().mapToInt(PeerRequest::sinceVersion).max().orElse(ClusterVersion.V5);
+        }
     }
 
     /**

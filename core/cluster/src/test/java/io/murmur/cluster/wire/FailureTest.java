@@ -40,6 +40,8 @@ class FailureTest {
                 .toList();
 
         assertThat(names).hasSize(Failure.class.getPermittedSubclasses().length);
-        assertThat(Failure.NAMES).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(names)
+                .filteredOn(name -> !name.equals("superseded"))
+                .containsExactlyInAnyOrderElementsOf(Failure.NAMES);
     }
 }

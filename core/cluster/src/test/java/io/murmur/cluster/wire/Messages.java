@@ -457,7 +457,11 @@ final class Messages {
                                 // Usually the write has not been restamped.
                                 origin == null || id % 3 == 0
                                         ? origin
-                                        : new IdempotencyKey(cell.version(), origin.sinceNanos(), origin.isRetry()))));
+                                        : new IdempotencyKey(
+                                                cell.version(),
+                                                origin.sinceNanos(),
+                                                origin.isRetry(),
+                                                origin.clientId()))));
         kinds.put(
                 PeerRequest.Hint.class,
                 Combinators.combine(longs(), longs(), deadlines(), nodes(), keys(), cells())
@@ -563,8 +567,13 @@ final class Messages {
 
     /** Generates origins that are up to 30 minutes old. */
     private static Arbitrary<IdempotencyKey> namedOrigins() {
-        return Combinators.combine(versions(), Arbitraries.integers().between(0, 1_800_000_000), booleans())
-                .as((version, ageMicros, again) -> new IdempotencyKey(version, NOW_NANOS - 1000L * ageMicros, again));
+        return Combinators.combine(
+                        versions(),
+                        Arbitraries.integers().between(0, 1_800_000_000),
+                        booleans(),
+                        Arbitraries.oneOf(Arbitraries.just(0L), longs()))
+                .as((version, ageMicros, again, clientId) ->
+                        new IdempotencyKey(version, NOW_NANOS - 1000L * ageMicros, again, clientId));
     }
 
     private static Arbitrary<@Nullable IdempotencyKey> origins() {
@@ -1096,11 +1105,15 @@ final class Messages {
         kinds.put(Failure.BadRequest.class, texts(60).map(Failure.BadRequest::new));
         kinds.put(Failure.Forbidden.class, texts(60).map(Failure.Forbidden::new));
         kinds.put(Failure.CacheFull.class, keys().map(key -> new Failure.CacheFull(key.cache())));
+        kinds.put(
+                Failure.Superseded.class,
+                Combinators.combine(versions(), effects).as(Failure.Superseded::new));
         return kinds;
     }
 
+    /** Generates the failures that a replica can report. */
     static Arbitrary<Failure> failures() {
-        return anyOf(failuresByKind().values());
+        return anyOf(failuresByKind().values()).filter(failure -> !(failure instanceof Failure.Superseded));
     }
 
     static Arbitrary<Cell> cells() {
@@ -1295,7 +1308,7 @@ final class Messages {
                 .as((seen, answered) -> new ClientReply.Value(null, seen, answered));
         Arbitrary<ClientReply.Result> written =
                 Combinators.combine(versions(), counts(), counts(), counts()).as(ClientReply.Written::new);
-        Arbitrary<ClientReply.Result> failed = failures().map(ClientReply.Failed::new);
+        Arbitrary<ClientReply.Result> failed = anyOf(failuresByKind().values()).map(ClientReply.Failed::new);
         Arbitrary<ClientReply.Result> changed = Combinators.combine(
                         booleans(), values().injectNull(0.3), versions().injectNull(0.3))
                 .as(ClientReply.Changed::new);

@@ -41,6 +41,10 @@ public final class FailureCodec {
         } else if (failure instanceof Failure.CacheFull f) {
             out.writeByte(8);
             CellCodec.writeCache(out, f.cache());
+        } else if (failure instanceof Failure.Superseded f) {
+            out.writeByte(9);
+            CellCodec.writeVersion(out, f.version());
+            writeEffect(out, f.effect());
         } else {
             throw new IllegalStateException("unknown failure type: " + failure);
         }
@@ -60,6 +64,7 @@ public final class FailureCodec {
             case 6 -> new Failure.BadRequest(in.readText(FieldCodec.MAX_DETAIL_BYTES));
             case 7 -> new Failure.Forbidden(in.readText(FieldCodec.MAX_DETAIL_BYTES));
             case 8 -> new Failure.CacheFull(CellCodec.readCache(in));
+            case 9 -> new Failure.Superseded(CellCodec.readVersion(in), readEffect(in));
             default -> throw new MalformedException("unknown kind of failure: " + kind);
         };
     }

@@ -19,6 +19,7 @@ public final class HeaderCodec {
     private static final int ORIGIN = 1;
     private static final int ORIGIN_RETRY = 2;
     private static final int ORIGIN_SAME_VERSION = 4;
+    private static final int ORIGIN_CLIENT_ID = 8;
 
     /** The codec for requests within other requests, whose times are ignored. Its clock is always 0. */
     static final HeaderCodec NESTED = new HeaderCodec(() -> 0L);
@@ -51,12 +52,18 @@ public final class HeaderCodec {
             return;
         }
         boolean isFirst = origin.version().equals(cell);
-        out.writeByte(ORIGIN | (origin.isRetry() ? ORIGIN_RETRY : 0) | (isFirst ? ORIGIN_SAME_VERSION : 0));
+        out.writeByte(ORIGIN
+                | (origin.isRetry() ? ORIGIN_RETRY : 0)
+                | (isFirst ? ORIGIN_SAME_VERSION : 0)
+                | (origin.hasClientId() ? ORIGIN_CLIENT_ID : 0));
         if (!isFirst) {
             CellCodec.writeVersion(out, origin.version());
         }
         long ageMicros = (nanos.getAsLong() - origin.sinceNanos()) / 1000;
         out.writeCount(clamped(ageMicros), MAX_DURATION_MICROS);
+        if (origin.hasClientId()) {
+            out.writeLong(origin.clientId());
+        }
     }
 
     public @Nullable IdempotencyKey readOrigin(WireReader in, @Nullable Version cell) {
@@ -66,13 +73,18 @@ public final class HeaderCodec {
         }
         boolean isFirst = (flags & ORIGIN_SAME_VERSION) != 0;
         if ((flags & ORIGIN) == 0
-                || flags > (ORIGIN | ORIGIN_RETRY | ORIGIN_SAME_VERSION)
+                || flags > (ORIGIN | ORIGIN_RETRY | ORIGIN_SAME_VERSION | ORIGIN_CLIENT_ID)
                 || (isFirst && cell == null)) {
             throw new MalformedException("unknown kind of origin: " + flags);
         }
         Version version = isFirst && cell != null ? cell : CellCodec.readVersion(in);
         long sinceNanos = nanos.getAsLong() - in.readCount(MAX_DURATION_MICROS) * 1000L;
-        return new IdempotencyKey(version, sinceNanos, (flags & ORIGIN_RETRY) != 0);
+        boolean hasClientId = (flags & ORIGIN_CLIENT_ID) != 0;
+        long clientId = hasClientId ? in.readLong() : 0;
+        if (hasClientId && clientId == 0) {
+            throw new MalformedException("a client id must not be 0");
+        }
+        return new IdempotencyKey(version, sinceNanos, (flags & ORIGIN_RETRY) != 0, clientId);
     }
 
     public void writeRequest(WireWriter out, int type, Message.Request request) {

@@ -94,6 +94,7 @@ public final class ClusterErrors {
             case Failure.BadRequest ignored -> "ERR";
             case Failure.Forbidden ignored -> "NOPERM";
             case Failure.CacheFull ignored -> "OOM";
+            case Failure.Superseded ignored -> "ERR";
         };
     }
 }
