@@ -16,6 +16,8 @@ import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.EndpointAttributes;
+import io.murmur.cluster.message.ForwardedOperation;
+import io.murmur.cluster.message.ForwardedResult;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerReply;
@@ -560,6 +562,13 @@ public final class Engine implements Receiver {
                 }
             }
             case WritesStored reply -> routeReply(from, reply);
+            case ForwardedOperation request -> {
+                if (ring() != null) {
+                    EngineShard shard = router.shardOf(request.key());
+                    shard.loop().run(() -> shard.quorum().receive(from, request));
+                }
+            }
+            case ForwardedResult reply -> routeReply(from, reply);
             case CompareDigests request -> {
                 if (ring() != null) {
                     router.compare(from, request);

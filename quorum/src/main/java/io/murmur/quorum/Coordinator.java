@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Dispatches each key of a client's request to the {@link ReadCoordinator}, the {@link WriteCoordinator} or the {@link
  * CasCoordinator}, and builds the reply.
  *
- * <p>Any node can coordinate any request. A node that is not a replica of the key contacts the replicas itself; it does
- * not forward the request.
+ * <p>Any node can coordinate any request. It need not be a replica of the key.
  */
 final class Coordinator {
 
@@ -161,6 +160,11 @@ final class Coordinator {
                 Trace trace = traced && recorder != null ? recorder.snapshot() : null;
                 reply.accept(new ClientReply.One(
                         id, context.environment().ring().current().epoch(), result, trace));
+            }
+
+            @Override
+            public boolean isTraced() {
+                return traced;
             }
 
             @Override

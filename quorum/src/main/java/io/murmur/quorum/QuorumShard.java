@@ -8,6 +8,7 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
@@ -35,6 +36,7 @@ import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.ClockGate;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.quorum.call.WriteBatcher;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
@@ -70,6 +72,8 @@ public final class QuorumShard {
     private final ClockGate clockGate;
     private final CasCoordinator atomics;
     private final TransactionCoordinator transactions;
+    private final WriteBatcher batches;
+    private final ReadCoordinator reads;
     private final WriteCoordinator writes;
     private final Coordinator coordinator;
     private final KeyScanner keyScanner;
@@ -94,10 +98,11 @@ public final class QuorumShard {
         RequestRouter localRouter = (key, request, callback) -> router().route(key, request, callback);
         this.context = new CallContext(environment, settings, hybridClock, replica, counters, localRouter);
         this.clockGate = context.clockGate();
-        this.atomics = new CasCoordinator(context, this::sendBatches, this::resolveLock);
+        this.batches = new WriteBatcher(context, this::sendReads);
+        this.atomics = new CasCoordinator(context, batches, this::resolveLock);
         this.transactions = new TransactionCoordinator(context, this::router, this::sendBatches);
-        ReadCoordinator reads = new ReadCoordinator(context, replica, atomics, this::sendWritesOf);
-        this.writes = new WriteCoordinator(context, replica, atomics, reads::sendBatches);
+        this.reads = new ReadCoordinator(context, replica, atomics, batches::sendBeforeReading);
+        this.writes = new WriteCoordinator(context, replica, atomics, batches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
         this.keyScanner = new KeyScanner(context, localRouter);
     }
@@ -113,11 +118,11 @@ public final class QuorumShard {
 
     /** Sends the batched reads and writes now, instead of in the next event-loop iteration. */
     public void sendBatches() {
-        writes.sendBatches();
+        batches.send();
     }
 
-    private void sendWritesOf(Key key) {
-        writes.sendBeforeReading(key);
+    private void sendReads() {
+        reads.sendBatches();
     }
 
     private void resolveLock(Key key, TransactionLock lock) {
@@ -150,6 +155,11 @@ public final class QuorumShard {
                 from,
                 request,
                 reply -> environment.network().send(from, reply));
+    }
+
+    /** Runs an operation that another coordinator has forwarded. Its key must belong to this shard. */
+    public void receive(NodeId from, ForwardedOperation request) {
+        atomics.update(from, request);
     }
 
     /** Serves the digest reads of a batch whose keys belong to this shard. */
@@ -326,7 +336,7 @@ public final class QuorumShard {
     public void ringChanged() {
         replica.serveParked();
         context.plans().ringChanged();
-        writes.detachBatchedWrites();
+        batches.detachAll();
         context.calls().forEach(PendingOperation.class, PendingOperation::ringChanged);
     }
 
@@ -366,7 +376,7 @@ public final class QuorumShard {
      * requests have drained and before hinted handoff stops.
      */
     public void hintLateReplicas() {
-        writes.detachBatchedWrites();
+        batches.detachAll();
         context.lateAcknowledgements().hintAll();
         transactions.hintLateReplicas();
     }
@@ -377,7 +387,7 @@ public final class QuorumShard {
      * @param limit the maximum number of traces
      */
     public List<Trace> inFlightTraces(int limit) {
-        writes.detachBatchedWrites();
+        batches.detachAll();
         return PendingOperation.inFlightTraces(
                 environment.calls(), environment.clock().monotonicNanos(), limit);
     }

@@ -8,6 +8,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -183,6 +184,7 @@ public abstract class FaultyNodes {
             }
             switch (message) {
                 case PeerRequest request -> shard.receive(from, request);
+                case ForwardedOperation request -> shard.receive(from, request);
                 case StoreWrites request -> shard.receive(from, request);
                 case CompareDigests request -> shard.receive(from, request);
                 case TransactionMessage.Requests requests -> shard.receive(from, requests);

@@ -7,6 +7,7 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -122,6 +123,7 @@ final class RingChangeSimulation {
         void receive(NodeId from, Message message) {
             switch (message) {
                 case PeerRequest request -> shard.receive(from, request);
+                case ForwardedOperation request -> shard.receive(from, request);
                 case StoreWrites request -> shard.receive(from, request);
                 case TransactionMessage.Requests requests -> shard.receive(from, requests);
                 case TransactionMessage.ChangeLocks change -> shard.receive(from, change);

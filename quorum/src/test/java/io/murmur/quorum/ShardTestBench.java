@@ -10,6 +10,7 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.message.CompareDigests;
+import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -371,6 +372,7 @@ public class ShardTestBench {
         switch (message) {
             case PeerRequest request -> shard.receive(from, request);
             case StoreWrites request -> shard.receive(from, request);
+            case ForwardedOperation request -> shard.receive(from, request);
             case CompareDigests request -> shard.receive(from, request);
             case Message.Reply reply -> calls.receive(from, reply);
             default -> throw new AssertionError("unexpected message: " + message);

@@ -1,11 +1,14 @@
 package io.murmur.storage;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.memtable.Memtables;
@@ -155,6 +158,20 @@ final class CellLookup {
         counters.increment(StoreCounter.MEMTABLE_HITS);
         cacheAsPromoted(key, cell);
         return new ReadOutcome.Found(cell);
+    }
+
+    /** Returns the version of a key's newest cell, or a synthetic upper bound if that may be in an SSTable. */
+    Version highestVersion(Key key) {
+        Cell row = cached.peek(key);
+        if (row != null) {
+            return row.version();
+        }
+        Cell unflushed = memtables.get(key);
+        Version highest = unflushed == null ? Version.ZERO : unflushed.version();
+        for (SsTable table : tables.candidates(key, highest.timestamp())) {
+            highest = Comparators.max(highest, new Version(table.stats().greatestTimestamp(), NodeId.GREATEST));
+        }
+        return highest;
     }
 
     static long minTimestamp(@Nullable Cell known) {

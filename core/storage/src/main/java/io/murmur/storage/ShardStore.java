@@ -13,6 +13,7 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
@@ -236,6 +237,21 @@ final class ShardStore implements Storage {
         }
         counters.increment(StoreCounter.ROW_CACHE_HITS);
         return visibility.found(key, cell);
+    }
+
+    @Override
+    public @Nullable Version highestVersion(Key key) {
+        threads.checkOnShard(index);
+        if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
+            return null;
+        }
+        Version stored = cells.highestVersion(key);
+        Version cleared = clears.clearedUpTo(key.cache(), key.slot());
+        // Checked last, like in visibleOutcome.
+        if (slotMetadata.isDamaged(key.slot())) {
+            return null;
+        }
+        return cleared != null && cleared.isAfter(stored) ? cleared : stored;
     }
 
     @Override

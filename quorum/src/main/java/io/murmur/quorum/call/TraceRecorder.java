@@ -70,6 +70,11 @@ public final class TraceRecorder {
             return WaitRecorder.NONE;
         }
 
+        /** Returns whether the client has asked for the trace. */
+        default boolean isTraced() {
+            return false;
+        }
+
         /** Returns a caller that passes the result to {@code callback}, and records the waits in {@code waits}. */
         static Caller of(WaitRecorder waits, Caller callback) {
             return new Caller() {
@@ -187,6 +192,11 @@ public final class TraceRecorder {
         return deadlineNanos;
     }
 
+    /** Returns whether the trace must show each replica's reply, so that the operation is not batched or forwarded. */
+    public boolean needsAllSteps() {
+        return context.isSlow(0) || (caller != null && caller.isTraced());
+    }
+
     boolean isInFlight() {
         return elapsedNanos == IN_FLIGHT;
     }
@@ -275,10 +285,10 @@ public final class TraceRecorder {
      *
      * @param repliedNanos the time of the acknowledgement; used only if {@code isHeld}
      */
-    public void writtenInBatch(NodeId replica, boolean isHeld, long repliedNanos) {
+    public void writtenInBatch(NodeId replica, PeerRequest.Store request, boolean isHeld, long repliedNanos) {
         addStep(
                 replica,
-                Action.WRITE,
+                request instanceof PeerRequest.Accept ? Action.ACCEPT : Action.WRITE,
                 reason,
                 attemptStartMicros,
                 isHeld ? StepResponse.Plain.HELD : StepResponse.Plain.NONE);
@@ -289,12 +299,17 @@ public final class TraceRecorder {
         }
     }
 
-    /** Marks the operation as having completed quickly in its batch, before this trace was created. */
-    public void endedInBatch() {
-        caller = null;
-        waits = WaitRecorder.NONE;
-        elapsedNanos = 0;
-        context.requestEnded();
+    /** Records that another node was asked to run the operation. */
+    public void recordForwarding(NodeId node) {
+        recordRequest(node, firstStepType(), reason);
+    }
+
+    /** Records that the node to which the operation was forwarded has completed it. */
+    public void recordForwardedResult(NodeId node) {
+        endWait();
+        completeStep(
+                findOpenStep(node, firstStepType()),
+                kind == Trace.Kind.GET ? StepResponse.Plain.CELL : StepResponse.Plain.HELD);
     }
 
     /** Returns the step type of a write request: a repair if the operation is a read, otherwise a write. */
@@ -372,7 +387,7 @@ public final class TraceRecorder {
                         read.digest() == null ? StepResponse.Plain.NOTHING : StepResponse.Plain.DIGEST);
             case PeerReply.WriteReply written ->
                 completeStep(
-                        findOpenStep(node, writeStepType()),
+                        Math.max(findOpenStep(node, writeStepType()), findOpenStep(node, Action.ACCEPT)),
                         written.superseding() == null ? StepResponse.Plain.HELD : StepResponse.Plain.GREATER);
             case PeerReply.HintStored ignored -> completeStep(findOpenStep(node, Action.HINT), StepResponse.Plain.HELD);
             case PeerReply.Promised ignored ->

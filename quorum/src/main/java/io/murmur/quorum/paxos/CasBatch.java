@@ -6,6 +6,8 @@ import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Invariants;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -15,10 +17,10 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.replica.CasAcceptor;
+import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +32,7 @@ import org.jspecify.annotations.Nullable;
  * record the operations that produced it ({@link ProposalRecord#operations}) and their results. The prepare phase asks
  * whether the current cell includes any queued operation. Such an operation gets its original result and is not applied
  * again. A retry records its result even if it changes nothing, because the previous attempt could otherwise still take
- * effect. The outcome is unknown if a plain write has replaced a cell that may contain the operation
- * ({@link PeerReply.History}), or if the replicas no longer have its result.
+ * effect. See {@link EarlierAttempts}.
  */
 final class CasBatch {
 
@@ -71,13 +72,12 @@ final class CasBatch {
     }
 
     /**
-     * Finds the operations that the current cell already includes, using this proposer's in-doubt proposals and the
-     * replicas' promises.
-     *
-     * @param unknown the failure for operations whose outcome can no longer be determined
+     * Finds the operations that have already taken effect, using this proposer's in-doubt proposals and the replicas'
+     * promises. Fails those for which this cannot be determined.
      */
-    void findAlreadyApplied(InDoubtProposals.Resolution doubts, PrepareResponses promised, Failure unknown) {
-        switch (doubts) {
+    void findAlreadyApplied(InDoubtProposals doubts, CasRound round) {
+        Failure unknown = round.timeout(Failure.Effect.UNKNOWN);
+        switch (doubts.resolve(round)) {
             case InDoubtProposals.Resolution.NotDone ignored -> {}
             // A read runs again, because it will be reported with this batch's version.
             case InDoubtProposals.Resolution.Done done ->
@@ -86,17 +86,32 @@ final class CasBatch {
                 forgotten.calls().forEach(call -> queue.fail(call, unknown));
         }
         for (CasCall<?> call : queue.all()) {
-            IdempotencyKey origin = call.origin();
-            if (origin == null || current == null || call.isCompleted() || isAlreadyApplied(call)) {
+            if (!queue.isCheckedForDuplicates(call) || call.isCompleted() || isAlreadyApplied(call)) {
                 continue;
             }
-            PeerReply.AppliedOperation done = promised.recordedResult(current, origin.version());
-            if (done != null && done.hasFullResult()) {
-                alreadyApplied.add(call.restoreResult(done));
-            } else if (done != null || (origin.isRetry() && !promised.isProvenNotApplied(current, origin.version()))) {
-                queue.fail(call, unknown);
+            switch (EarlierAttempts.of(call, round)) {
+                case EarlierAttempts.None ignored -> {}
+                case EarlierAttempts.Found found
+                when found.operation().hasFullResult() ->
+                    alreadyApplied.add(call.restoreResult(found.operation().value()));
+                case EarlierAttempts.Found ignored -> queue.fail(call, unknown);
+                case EarlierAttempts.Unknown ignored ->
+                    queue.fail(
+                            call,
+                            call.hasLegacyId()
+                                            || call.isPossiblyApplied()
+                                            || doubts.calls().contains(call)
+                                    ? unknown
+                                    : needsHigherId());
             }
         }
+    }
+
+    /** Returns the failure that asks a client for an id whose search ends above the current cell. */
+    private Failure needsHigherId() {
+        return new Failure.Superseded(
+                Objects.requireNonNull(current).version().later(OperationIds.MAX_BALLOT_LAG_MILLIS + 1),
+                Failure.Effect.NONE);
     }
 
     private boolean isAlreadyApplied(CasCall<?> call) {
@@ -134,8 +149,7 @@ final class CasBatch {
     /** Applies the queued operations, up to the batch limit. */
     void applyAll() {
         long nowNanos = context.now();
-        Set<Version> operationIds = new HashSet<>();
-        alreadyApplied.forEach(done -> isFirst(done.call(), operationIds));
+
         for (CasCall<?> call : queue.all()) {
             // Even a first attempt may be a duplicate. Defer it until a prepare request has asked the replicas.
             boolean needsDuplicateCheck =
@@ -143,12 +157,12 @@ final class CasBatch {
             if (call.isCompleted() || isAlreadyApplied(call) || needsDuplicateCheck) {
                 continue;
             }
-            if (!isFirst(call, operationIds)) {
+            if (isDuplicate(call, applied) || isDuplicate(call, alreadyApplied)) {
                 // Duplicate within this batch. The next round will find it already applied.
                 call.markPossibleRetry();
                 continue;
             }
-            if (applied.size() == MAX_OPERATIONS || needsTagValidation(call)) {
+            if (applied.size() == MAX_OPERATIONS || (call.write() == null && needsTagValidation(call))) {
                 break;
             }
             TransactionLock heldLock = TransactionLock.of(state);
@@ -166,10 +180,16 @@ final class CasBatch {
         }
     }
 
-    /** Adds the operation's id to {@code operationIds}, and returns whether the id is new or the operation has none. */
-    private static boolean isFirst(CasCall<?> call, Set<Version> operationIds) {
+    /** Returns whether one of {@code others} {@linkplain OperationIds#isCompletedBy completes} an operation. */
+    private static boolean isDuplicate(CasCall<?> call, List<Applied<?>> others) {
         IdempotencyKey origin = call.origin();
-        return origin == null || operationIds.add(origin.version());
+        for (int index = 0; origin != null && index < others.size(); index++) {
+            IdempotencyKey other = others.get(index).call().origin();
+            if (other != null && OperationIds.isCompletedBy(origin.version(), other.version())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Applies or fails an operation. Returns false if it must wait for a later batch instead. */
@@ -178,7 +198,10 @@ final class CasBatch {
         boolean isLast = call == queue.last() || applied.size() == MAX_OPERATIONS - 1;
         Applied<?> operation =
                 call.apply(Cell.valueOrTombstone(state, wallMillis), isLast, wallMillis, nowNanos, context.times());
-        Failure rejection = !call.isTransactionStep() && operation.step() instanceof UpdateFunction.Update.Put<?> put
+        // A put was checked against the limits when it arrived.
+        Failure rejection = !call.isTransactionStep()
+                        && call.write() == null
+                        && operation.step() instanceof UpdateFunction.Update.Put<?> put
                 ? context.limits().replacementRejection(call.trace().key(), put.value(), held)
                 : null;
         if (rejection != null) {
@@ -197,7 +220,9 @@ final class CasBatch {
             case UpdateFunction.Update.Keep<?> ignored -> {}
             case UpdateFunction.Update.Put<?> put -> {
                 Cell.Live next = new Cell.Live(ballot, put.expiresAtMillis(), put.value(), lastChange);
-                state = context.limits().updatedCell(call.trace().key(), held, next);
+                state = call.write() != null
+                        ? next
+                        : context.limits().updatedCell(call.trace().key(), held, next);
                 isChanged = true;
             }
             case UpdateFunction.Update.Remove<?> remove -> {
@@ -250,7 +275,7 @@ final class CasBatch {
         return Iterables.any(applied, operation -> operation.call().isFence());
     }
 
-    boolean expectsFollowUp() {
+    private boolean expectsFollowUp() {
         return Iterables.any(applied, operation -> operation.call().expectsFollowUp());
     }
 
@@ -274,13 +299,25 @@ final class CasBatch {
         return current;
     }
 
-    /** Returns the new cell of a batch that {@link #isChanged}. */
-    Cell cell() {
-        return state;
+    /**
+     * Returns the proposal of the new value, or of the unchanged one.
+     *
+     * @param ancestors returns the link of an ancestor, or null if it is unknown or not needed
+     */
+    Proposal propose(
+            Function<Version, @Nullable ProposalRecord> ancestors, @Nullable Digest basis, boolean isFollowUp) {
+        Cell cell = isChanged ? state : unchangedCell();
+        Version next = (isFollowUp || expectsFollowUp()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
+                ? context.hybridClock().stamp()
+                : null;
+        Version replaced = current == null ? Version.ZERO : current.version();
+        Invariants.check(ballot.isAfter(replaced), "ballot %s would replace the newer cell %s", ballot, replaced);
+        Invariants.check(next == null || next.isAfter(ballot), "ballot %s is followed by ballot %s", ballot, next);
+        return new Proposal(cell, operations(), ancestry(cell, ancestors), basis, next, isSpeculative, isFollowUp);
     }
 
     /** Returns the unchanged value with the ballot as its version. */
-    Cell unchangedCell() {
+    private Cell unchangedCell() {
         // Preserve an eviction tombstone: a tombstone would be reported as a deletion.
         Cell.Live visible = Cell.isEvictionTombstone(current) ? (Cell.Live) current : Cell.visible(current, wallMillis);
         return visible == null
@@ -291,10 +328,8 @@ final class CasBatch {
     /**
      * Returns the link from the result to its parent cell. If the parent is not settled, also includes its ancestors,
      * which the acceptors may not know but may need to resolve an in-doubt proposal.
-     *
-     * @param ancestors returns the link of an ancestor, or null if it is unknown or not needed
      */
-    List<ProposalRecord> ancestry(Cell result, Function<Version, @Nullable ProposalRecord> ancestors) {
+    private List<ProposalRecord> ancestry(Cell result, Function<Version, @Nullable ProposalRecord> ancestors) {
         List<PeerReply.AppliedOperation> records = new ArrayList<>();
         for (Applied<?> operation : operations()) {
             PeerReply.AppliedOperation done = operation.deduplicationRecord();

@@ -8,15 +8,19 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
+import io.murmur.model.HybridClock;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,12 +52,21 @@ public final class CasCall<R> {
 
     private static final Logger LOG = LoggerFactory.getLogger(CasCall.class);
 
+    /** The client id of the operations to which a node gives an id. Their versions are unique without it. */
+    private static final long NODE_CLIENT_ID = 1;
+
     private final TraceRecorder trace;
     private final UpdateFunction<R> change;
     private final Callback<R> callback;
     private final List<Runnable> completionListeners = new ArrayList<>(0);
-    /** Identifies the operation across retries; null if the client supplied no id. */
+    /** Identifies the operation across retries; null if it has no id. */
     private @Nullable IdempotencyKey origin;
+
+    /** Whether the client has supplied an id. Otherwise the operation gets one only if it is forwarded. */
+    private final boolean isRetryable;
+
+    /** Whether this attempt may have taken effect through another node, or in a proposal that is no longer tracked. */
+    private boolean isPossiblyApplied;
 
     private boolean isCompleted;
     private @Nullable Timer deadline;
@@ -64,6 +77,7 @@ public final class CasCall<R> {
         this.change = change;
         this.callback = callback;
         this.origin = origin;
+        this.isRetryable = origin != null;
     }
 
     TraceRecorder trace() {
@@ -97,6 +111,46 @@ public final class CasCall<R> {
      */
     boolean isRewrite() {
         return change.isRewrite();
+    }
+
+    /** Returns the operation's function if it is a put or delete, otherwise null. */
+    @Nullable
+    BlindWrite write() {
+        return change instanceof BlindWrite write ? write : null;
+    }
+
+    /** Returns whether the operation may change the key now; see {@link CallTimes#mayStart}. */
+    boolean mayStart(CallTimes times, long nowNanos) {
+        return isRetryable
+                || isTransactionStep()
+                || times.mayStart(trace.startedNanos(), nowNanos, callback.requester());
+    }
+
+    /** Returns whether the id is that of a client of release 0.2.0, whose retries can only be guessed from the time. */
+    boolean hasLegacyId() {
+        return origin != null && !origin.hasClientId();
+    }
+
+    /** Returns whether the operation may run only if the replicas prove that no other attempt has taken effect. */
+    boolean needsProof() {
+        return isPossibleRetry() || !hasLegacyId();
+    }
+
+    /** Prepares a write for being forwarded, and returns its id. */
+    IdempotencyKey forward(HybridClock clock, long nowNanos) {
+        IdempotencyKey sent =
+                origin == null ? new IdempotencyKey(clock.stamp(), nowNanos, false, NODE_CLIENT_ID) : origin;
+        origin = sent.asRetry();
+        markPossiblyApplied();
+        return sent;
+    }
+
+    void markPossiblyApplied() {
+        isPossiblyApplied = true;
+    }
+
+    boolean isPossiblyApplied() {
+        return isPossiblyApplied;
     }
 
     boolean isRead() {
@@ -138,8 +192,8 @@ public final class CasCall<R> {
     }
 
     /** Restores the result of an earlier attempt, made through this or another coordinator. */
-    Applied<R> restoreResult(PeerReply.AppliedOperation done) {
-        return new Applied<>(this, new UpdateFunction.Update.Remove<>(change.decodeResult(done.value())), false);
+    Applied<R> restoreResult(byte @Nullable [] encoded) {
+        return new Applied<>(this, new UpdateFunction.Update.Remove<>(change.decodeResult(encoded)), false);
     }
 
     /**
@@ -154,6 +208,7 @@ public final class CasCall<R> {
         PeerReply.@Nullable AppliedOperation deduplicationRecord() {
             IdempotencyKey origin = call.origin;
             if (origin == null
+                    || isTooLate
                     || (step instanceof UpdateFunction.Update.Keep<?> && !origin.isRetry())
                     || !call.change.isFinal(step.result())) {
                 return null;
@@ -163,7 +218,10 @@ public final class CasCall<R> {
 
         void complete(@Nullable Version version, int holders, int required) {
             if (isTooLate) {
-                call.fail(Failure.Timeout.notStarted(required));
+                call.fail(
+                        call.isPossiblyApplied
+                                ? new Failure.Timeout(0, required, Failure.Effect.UNKNOWN)
+                                : Failure.Timeout.notStarted(required));
             } else if (call.markCompleted()) {
                 runSafely(() -> call.callback.onSuccess(step.result(), version, holders, required));
                 call.completionListeners.forEach(Runnable::run);
@@ -181,10 +239,7 @@ public final class CasCall<R> {
                 change.usesStoredForm() ? change.applyToCell(current, wallMillis) : applyToValue(current, wallMillis);
         // A result that is not final leads to a new submission, which would count as a fresh request.
         boolean isReadOnly = step instanceof UpdateFunction.Update.Keep<?> && change.isFinal(step.result());
-        boolean isTooLate = origin == null
-                && !isTransactionStep()
-                && !isReadOnly
-                && !times.mayStart(trace.startedNanos(), nowNanos, callback.requester());
+        boolean isTooLate = !isReadOnly && !mayStart(times, nowNanos);
         return new Applied<>(this, isTooLate ? new UpdateFunction.Update.Keep<>(step.result()) : step, isTooLate);
     }
 
@@ -244,7 +299,13 @@ public final class CasCall<R> {
         return isCompleted;
     }
 
-    void setDeadlineTimer(Timer timer) {
-        deadline = timer;
+    /** Schedules a task at the operation's deadline, unless that has been done. */
+    void scheduleExpiry(CallContext context, Consumer<CasCall<?>> expire) {
+        if (deadline == null && !isCompleted) {
+            deadline = context.timers()
+                    .after(
+                            Duration.ofNanos(Math.max(0, trace.deadlineNanos() - context.now())),
+                            () -> expire.accept(this));
+        }
     }
 }

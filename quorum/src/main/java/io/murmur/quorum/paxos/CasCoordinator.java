@@ -4,11 +4,15 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Counters;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
@@ -20,6 +24,7 @@ import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.call.WriteBatcher;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -39,7 +44,7 @@ public final class CasCoordinator {
     private static final long MIN_ABANDONED_MILLIS = 400;
 
     private final CallContext context;
-    private final Runnable sendBatches;
+
     private final Map<Key, List<CasProposer>> proposers = new HashMap<>();
     private final CasProposer.Shared shared;
     private final long writeTimeoutNanos;
@@ -47,16 +52,17 @@ public final class CasCoordinator {
     /**
      * Creates the coordinator of one shard's atomic operations.
      *
-     * @param sendBatches sends the batched reads and writes, which an atomic operation must not overtake
      * @param resolveLock tries to finish the transaction that has locked a key; called repeatedly while the lock stays
      */
-    public CasCoordinator(CallContext context, Runnable sendBatches, BiConsumer<Key, TransactionLock> resolveLock) {
+    public CasCoordinator(CallContext context, WriteBatcher batches, BiConsumer<Key, TransactionLock> resolveLock) {
         this.context = context;
-        this.sendBatches = sendBatches;
+
         this.shared = new CasProposer.Shared(
                 new PreparedBallot.Registry(),
                 new CasFairness(),
                 new BatchDelay.Failures(),
+                batches,
+                new ForwardingTargets(context),
                 resolveLock,
                 this::onProposerEnd);
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
@@ -148,6 +154,38 @@ public final class CasCoordinator {
                 context.times().markRetryIfDelayed(request.origin()));
     }
 
+    /** Runs an operation that another coordinator has forwarded, and replies to that node. */
+    public void update(NodeId from, ForwardedOperation request) {
+        Key key = request.key();
+        CacheSettings cache = context.settings().caches().get(key.cache());
+        ReplicaPlan plan = cache == null ? null : context.plans().plan(key, cache.replicas());
+        Failure rejection = context.rejection(key, cache);
+        if (rejection != null || plan == null || plan.epoch() != request.epoch()) {
+            Failure stale =
+                    new Failure.StaleRing(context.environment().ring().current().epoch(), Failure.Effect.NONE);
+            ForwardedCall.refuse(context, from, request.id(), rejection == null ? stale : rejection);
+            return;
+        }
+        Cell cell = request.cell();
+        TraceRecorder trace = context.startTrace(
+                Trace.Kind.CHANGE,
+                context.now(),
+                context.times().deadline(request.deadlineNanos(), request.origin()),
+                key,
+                Consistency.SERIAL,
+                plan,
+                writeTimeoutNanos,
+                (result, ended) -> {});
+        UpdateFunction<?> function = cell == null ? ForwardedCall.READ : new BlindWrite(cell);
+        update(
+                trace,
+                plan,
+                Consistency.SERIAL,
+                function,
+                new ForwardedCall<>(context, from, request.id(), trace),
+                cell == null ? null : request.origin());
+    }
+
     /** Queues an atomic operation behind the others of its key and level, using a trace that the caller has started. */
     public <R> void update(
             TraceRecorder trace,
@@ -156,7 +194,12 @@ public final class CasCoordinator {
             UpdateFunction<R> change,
             CasCall.Callback<R> callback,
             @Nullable IdempotencyKey origin) {
-        Consistency level = plan.paxosLevel(requestedLevel);
+        // A read or write at ALL waits for all replicas. Other operations, such as tag invalidations, need a majority.
+        boolean needsAll = requestedLevel.equals(Consistency.ALL)
+                && plan.isLinearizable(requestedLevel)
+                && (change.isRead() || change instanceof BlindWrite)
+                && !TagRecord.isKey(trace.key());
+        Consistency level = needsAll ? requestedLevel : plan.paxosLevel(requestedLevel);
         UpdateFunction<R> function = plan.staysInRegion(level) && change.isDeletion()
                 ? new RegionalDeletion<>(change, context.plans().localRegion())
                 : change;
@@ -172,13 +215,13 @@ public final class CasCoordinator {
             call.fail(rejection);
             return;
         }
-        sendBatches.run();
+
         CasProposer existing = proposer(trace.key(), level);
         if (existing == null) {
             CasProposer first = new CasProposer(context, shared, trace.key(), level, plan, call);
             proposers.computeIfAbsent(trace.key(), key -> new ArrayList<>(1)).add(first);
             first.start();
-        } else if (origin != null && existing.isFull()) {
+        } else if (origin != null && call.write() == null && existing.isFull()) {
             context.counters().increment(QuorumCounter.OVERLOADED);
             call.fail(new Failure.Overloaded(
                     CasQueue.MAX_OPERATIONS + " atomic operations are already queued for this key"));

@@ -20,6 +20,9 @@ final class CasFairness {
     /** A key is no longer tracked once its yield time falls below this. */
     private static final long MIN_YIELD_NANOS = 500_000;
 
+    /** Time for which a key counts as contended after a conflict. It is longer on slow nodes. */
+    private static final long CONTENTION_NANOS = 2_000_000_000L;
+
     private final Map<Key, YieldPeriod> periods = new LinkedHashMap<>();
 
     /**
@@ -27,8 +30,9 @@ final class CasFairness {
      *
      * @param yieldNanos how long to yield the key after a change
      * @param endsAtNanos the end of the current yield period, on the monotonic clock
+     * @param conflictNanos the time of the last conflict
      */
-    private record YieldPeriod(long yieldNanos, long endsAtNanos) {}
+    private record YieldPeriod(long yieldNanos, long endsAtNanos, long conflictNanos) {}
 
     /**
      * Increases the yield time after another coordinator has preempted this one.
@@ -39,7 +43,7 @@ final class CasFairness {
     void recordConflict(Key key, long roundNanos, long maxYieldNanos, long now) {
         YieldPeriod period = periods.remove(key);
         long before = period == null ? 0 : period.yieldNanos;
-        periods.put(key, new YieldPeriod(Math.min(maxYieldNanos, before + 2 * roundNanos), now));
+        periods.put(key, new YieldPeriod(Math.min(maxYieldNanos, before + 2 * roundNanos), now, now));
         if (periods.size() > MAX_KEYS) {
             Iterator<Key> oldest = periods.keySet().iterator();
             oldest.next();
@@ -55,13 +59,14 @@ final class CasFairness {
         }
         long nanos = hadConflict ? period.yieldNanos : period.yieldNanos / 8 * 7;
         if (nanos >= MIN_YIELD_NANOS) {
-            periods.put(key, new YieldPeriod(nanos, now + nanos));
+            periods.put(key, new YieldPeriod(nanos, now + nanos, period.conflictNanos));
         }
     }
 
     /** Returns whether another coordinator has recently preempted this one on the key. */
-    boolean isContended(Key key) {
-        return periods.containsKey(key);
+    boolean isContended(Key key, long now) {
+        YieldPeriod period = periods.isEmpty() ? null : periods.get(key);
+        return period != null && now - period.conflictNanos < CONTENTION_NANOS + 8 * period.yieldNanos;
     }
 
     /** Returns the remaining yield time of a key, or 0. */

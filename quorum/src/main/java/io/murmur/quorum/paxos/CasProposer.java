@@ -4,7 +4,6 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -13,25 +12,27 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
+import io.murmur.quorum.call.BatchedWrite;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.PendingOperation;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.call.WriteBatcher;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.CasAcceptor;
-import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -56,15 +57,15 @@ import org.jspecify.annotations.Nullable;
  * it promised.
  * <h2>Fast path</h2>
  *
- * <p>With up to three replicas, the local replica and any peer form a majority. The operations are then applied to the
- * local cell immediately, and one round trip checks that this cell was current (decision 0058). If it was not, both
- * phases follow.
+ * <p>With up to three replicas, the operations are applied to the local cell immediately ({@link FastPath}). If that was
+ * not current, both phases follow. Such proposals for different keys share their messages ({@link WriteBatcher}). Puts,
+ * deletes and reads can also be left to another replica ({@link Forwarder}).
  * <h2>Plain writes</h2>
  *
  * <p>Plain writes do not run Paxos, but a write that arrives below a promised ballot is not acknowledged, and is
  * restamped above it. Suppose that x is settled on one majority and a higher ballot is prepared on another. The
  * majorities share a replica. Had that replica promised before x arrived, x would not be settled on it; so x arrived
- * first, and the proposer saw it. Quorum writes and atomic operations are thus ordered by version, and neither loses
+ * first, and the proposer saw it. Such writes and atomic operations are thus ordered by version, and neither loses
  * the other's updates.
  *
  * <p>{@link InDoubtProposals} resolves proposals with an unknown outcome, and {@link CasBatch} deduplicates client
@@ -84,21 +85,47 @@ final class CasProposer implements PendingOperation {
     private static final Duration IN_DOUBT_POLL_INTERVAL = Duration.ofMillis(100);
 
     /** Delay of the next prepare phase after finding a transaction's intent, unless this shard resolves it sooner. */
-    private static final long LOCK_BACKOFF_NANOS = Duration.ofMillis(20).toNanos();
+    private static final Duration LOCK_BACKOFF = Duration.ofMillis(20);
 
     /** The same if that needs another region. Fast local rounds would preempt every attempt to resolve the intent. */
-    private static final long REMOTE_LOCK_BACKOFF_NANOS = Duration.ofMillis(400).toNanos();
+    private static final Duration REMOTE_LOCK_BACKOFF = Duration.ofMillis(400);
 
     /** No request has this id. */
     private static final long NO_REQUEST_ID = -1;
 
-    private enum Phase {
-        PREPARING,
-        ACCEPTING,
-        /** Checking that the local cell is current, for operations that change nothing. */
-        CONFIRMING,
-        PAUSED,
-        ENDED
+    /** The step that the proposer is waiting for. */
+    private sealed interface State {}
+
+    /**
+     * Between two rounds.
+     *
+     * @param lock the intent that has blocked the last round, if any
+     */
+    private record Paused(WaitCause cause, @Nullable TransactionLock lock) implements State {}
+
+    private record Forwarding(Forwarder forwarder) implements State {}
+
+    /** A round trip whose replies this proposer receives. */
+    private sealed interface InRound extends State {
+        CasRound round();
+    }
+
+    private record Preparing(CasRound round, boolean isFollowUp) implements InRound {}
+
+    private record Accepting(CasRound round, Proposal proposal) implements InRound {}
+
+    /** Checking that the local cell is current, for operations that change nothing. */
+    private record Confirming(CasRound round, CasBatch batch) implements InRound {}
+
+    private record Ended() implements State {}
+
+    private static final State IDLE = new Paused(WaitCause.QUEUE, null);
+
+    /** The ways to run a batch, in the order in which they are tried. */
+    private enum Route {
+        FAST_PATH,
+        FAST_PATH_AFTER_LOAD,
+        BOTH_PHASES
     }
 
     /**
@@ -112,21 +139,10 @@ final class CasProposer implements PendingOperation {
             PreparedBallot.Registry preparedBallots,
             CasFairness fairness,
             BatchDelay.Failures failedDelays,
+            WriteBatcher batches,
+            ForwardingTargets targets,
             BiConsumer<Key, TransactionLock> resolveLock,
             BiConsumer<Key, CasProposer> onEnd) {}
-
-    /**
-     * A cell that the replicas are asked to accept.
-     *
-     * @param operations the operations that produced the cell
-     * @param isInOneTrip whether it needed no separate prepare phase
-     * @param next the ballot to promise together with this cell, or null
-     */
-    private record Proposal(
-            Cell cell,
-            List<Applied<?>> operations,
-            boolean isInOneTrip,
-            @Nullable Version next) {}
 
     private final CallContext context;
     private final Shared shared;
@@ -137,29 +153,18 @@ final class CasProposer implements PendingOperation {
     private final BatchDelay delay;
     private final CasTimer timer;
     private TraceRecorder trace;
-    private Phase phase = Phase.PAUSED;
-    private CasRound round;
+    private ReplicaPlan plan;
+    private State state = IDLE;
+    private Route route = Route.FAST_PATH;
     private long id = NO_REQUEST_ID;
-    private Version ballot;
+    private Version ballot = Version.ZERO;
     private long deadlineNanos;
-    private @Nullable Proposal proposal;
 
-    /** The intent that has blocked the last round, if any. */
-    private @Nullable TransactionLock blockingLock;
-    /** Whether this shard has recently run another atomic operation on the key. */
-    private boolean isFollowUp;
-
-    private boolean isTimeoutShortened;
-    /** Whether the fast path has been tried since the last batch completed. */
-    private boolean hasTriedFastPath;
-    /** The read-only batch that is being confirmed. */
-    private @Nullable CasBatch unconfirmed;
+    /** The version from which prepare requests ask for the replicas' records, after an inconclusive search; or null. */
+    private @Nullable Version recordsSince;
 
     /** Releases the key on the local replica; null unless the current round holds it. */
     private @Nullable Runnable releaseKey;
-
-    /** The reason why the next round has not started. Between two batches, operations wait behind earlier ones. */
-    private WaitCause pauseCause = WaitCause.QUEUE;
 
     /** Creates a proposer for {@code key}, and queues its first operation. */
     CasProposer(CallContext context, Shared shared, Key key, Consistency level, ReplicaPlan plan, CasCall<?> first) {
@@ -170,10 +175,10 @@ final class CasProposer implements PendingOperation {
         this.queue = new CasQueue(context);
         this.delay = new BatchDelay(key, shared.failedDelays());
         this.timer = new CasTimer(context, shared.fairness(), key);
-        this.round = new CasRound(context, plan, level, 0);
+        this.plan = plan;
         this.trace = first.trace();
-        this.ballot = Version.ZERO;
-        add(first);
+        queue.add(first, false);
+        first.onQueued(context.now());
     }
 
     @Override
@@ -183,7 +188,7 @@ final class CasProposer implements PendingOperation {
 
     @Override
     public ReplicaPlan plan() {
-        return round.plan();
+        return plan;
     }
 
     Consistency level() {
@@ -202,12 +207,14 @@ final class CasProposer implements PendingOperation {
 
     /** Queues an operation and starts its deadline timer. */
     void add(CasCall<?> call) {
-        queue.add(call, phase == Phase.PREPARING);
+        queue.add(call, state instanceof Preparing);
         call.onQueued(context.now());
-        long remainingNanos = call.trace().deadlineNanos() - call.queuedNanos();
-        call.setDeadlineTimer(
-                context.timers().after(Duration.ofNanos(Math.max(0, remainingNanos)), () -> expire(call)));
-        if (blockingLock != null && call.canBypass(blockingLock)) {
+        call.scheduleExpiry(context, this::expire);
+        if (state instanceof Forwarding forwarding) {
+            queue.removeCompleted();
+            shared.batches().send();
+            forwarding.forwarder().offer(call);
+        } else if (state instanceof Paused paused && paused.lock() != null && call.canBypass(paused.lock())) {
             start();
         } else if (delay.isEndedBy(call, queue.size())) {
             // The rest of a pipeline may arrive in this event-loop iteration.
@@ -215,7 +222,40 @@ final class CasProposer implements PendingOperation {
         }
     }
 
-    // ---- prepare phase
+    /** Leaves the current state, whose replies and timeout are ignored from now on. */
+    private void enter(State next) {
+        Invariants.check(!(state instanceof Ended), "a proposer continued after it had ended");
+        if (state instanceof InRound previous) {
+            context.calls().close(id);
+            id = NO_REQUEST_ID;
+            trace.redirectWaits(WaitRecorder.NONE, previous.round().startedNanos());
+        } else if (state instanceof Forwarding forwarding) {
+            forwarding.forwarder().close();
+        }
+        timer.stop();
+        state = next;
+    }
+
+    /** Enters a state that takes time. The first operation has no deadline timer until then, because a batch needs none. */
+    private void await(State next) {
+        enter(next);
+        CasCall<?> oldest = queue.oldestPending();
+        if (oldest != null) {
+            oldest.scheduleExpiry(context, this::expire);
+        }
+    }
+
+    private boolean isIn(CasRound round) {
+        return state instanceof InRound current && current.round() == round;
+    }
+
+    private WaitCause waitCause() {
+        return state instanceof Paused paused
+                ? paused.cause()
+                : state instanceof Forwarding ? WaitCause.REPLICA : WaitCause.QUEUE;
+    }
+
+    // ---- choosing the next round
 
     /** Starts a round with a new ballot, using the current ring. */
     void start() {
@@ -229,153 +269,263 @@ final class CasProposer implements PendingOperation {
      *     proposer that receives no replies, or waits for a transaction, does not keep the key reserved.
      */
     private void start(@Nullable Version priority) {
-        timer.stop();
+        long now = context.now();
         delay.end(queue.size());
-        queue.recordWait(pauseCause);
-        pauseCause = WaitCause.QUEUE;
-        blockingLock = null;
-        releaseKey();
-        if (expireOverdue()) {
+        queue.recordWait(waitCause(), now);
+        if (expireOverdue(now)) {
             return;
         }
+        enter(IDLE);
+        releaseKey();
         CasCall<?> oldest = queue.oldestPending();
-        deadlineNanos = queue.latestDeadlineNanos();
         if (oldest == null) {
             end();
             return;
         }
+        deadlineNanos = queue.latestDeadlineNanos(now);
         trace = oldest.trace();
-        if (yieldIfContended()) {
-            return;
-        }
-        queue.markDelayedAsRetries();
-        ReplicaPlan plan = round.plan();
         if (context.plans().isOutdated(plan)) {
             context.counters().increment(QuorumCounter.REROUTES);
             plan = context.plans().plan(key, plan.replicas());
         }
-        queue.onRoundStart();
-        PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
-        isFollowUp = prepared != null && prepared.isBusy();
-        if (prepared != null
-                && doubts.isEmpty()
-                && queue.canUsePreparedBallot(prepared)
-                && tryPreparedBallot(prepared, plan)) {
+        boolean isContended = shared.fairness().isContended(key, now);
+        if (doubts.isEmpty() && (tryForward(oldest, isContended) || (isContended && tryYield()))) {
             return;
         }
-        ReadOutcome.Found local =
-                plan.self() >= 0 && doubts.isEmpty() ? context.replica().readFromMemory(key, true) : null;
-        if (local != null && canUseFastPath(plan) && tryFastPath(local.cell(), plan)) {
-            if (prepared != null && phase == Phase.CONFIRMING) {
+        queue.markDelayedAsRetries(now);
+        queue.onRoundStart();
+        PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
+        boolean maySkipPrepare = doubts.isEmpty() && !queue.hasPossibleRetry();
+        if (maySkipPrepare && prepared != null && tryPreparedBallot(prepared)) {
+            return;
+        }
+        boolean isFollowUp = prepared != null && prepared.isBusy();
+        if (maySkipPrepare && !isContended && tryFastPath(isFollowUp)) {
+            if (prepared != null && state instanceof Confirming) {
                 // A confirmation sends no ballot, so the next change can still use the prepared one.
                 shared.preparedBallots().put(key, prepared);
             }
             return;
         }
-        // The local replica may still be storing the result of the previous operation.
-        isFollowUp |= local == null && context.replica().hasPromise(key);
-        ballot = context.hybridClock().stamp();
-        if (nextRound(Phase.PREPARING, plan)) {
-            List<IdempotencyKey> origins = queue.originsToCheck(doubts.calls());
-            send(new PeerRequest.Prepare(
-                    id, plan.epoch(), deadlineNanos, key, ballot, doubts.lowestVersion(), origins, priority));
-        }
+        prepare(priority, isFollowUp || isStoringLastResult());
     }
 
-    /**
-     * Postpones the round if this shard is yielding a contended key to other coordinators, and returns whether it did.
-     * Does not yield with an in-doubt proposal, a transaction step or a close deadline.
-     */
-    private boolean yieldIfContended() {
+    private boolean isStoringLastResult() {
+        return context.replica().hasPromise(key)
+                && (!doubts.isEmpty() || context.replica().highestVersion(key) == null);
+    }
+
+    private boolean tryForward(CasCall<?> oldest, boolean isContended) {
+        NodeId target = shared.targets().choose(plan, level, isContended);
+        if (target == null || (oldest.isRead() && !isContended) || !Forwarder.canForward(oldest, context)) {
+            return false;
+        }
+        shared.batches().send();
+        Forwarder forwarder = new Forwarder(context, plan, target, timer, this::start, () -> {
+            shared.targets().recordFailure(target);
+            restart(Reason.REPLACEMENT);
+        });
+        timer.resetConflicts();
+        await(new Forwarding(forwarder));
+        queue.all().forEach(forwarder::offer);
+        return forwarder.hasRequests();
+    }
+
+    /** Postpones the round if this shard is yielding a contended key to other coordinators. A transaction step never does. */
+    private boolean tryYield() {
         long nanos = timer.yieldNanos(deadlineNanos);
-        if (nanos == 0 || !doubts.isEmpty() || queue.hasTransactionStep()) {
+        if (nanos == 0 || queue.hasTransactionStep()) {
             return false;
         }
         pause(WaitCause.CONFLICT, nanos, this::start);
         return true;
     }
 
-    /**
-     * Tries to skip the prepare phase by using a ballot that a majority has already promised.
-     *
-     * @return false if a prepare phase is needed
-     */
-    private boolean tryPreparedBallot(PreparedBallot prepared, ReplicaPlan plan) {
+    /** Tries to skip the prepare phase by using a ballot that a majority has already promised. */
+    private boolean tryPreparedBallot(PreparedBallot prepared) {
         Version next = prepared.next();
-        long now = context.wallMillis();
-        if (next == null || now - next.wallMillis() > PreparedBallot.MAX_AGE_MILLIS) {
+        CasBatch batch = next != null && queue.canUse(next) ? applySpeculatively(prepared.cell(), next) : null;
+        if (batch == null || !batch.isChanged()) {
             return false;
         }
-        ballot = next;
-        CasBatch batch = new CasBatch(context, queue, prepared.cell(), ballot);
-        batch.applySpeculatively();
-        if (!batch.isChanged()) {
-            return false;
-        }
-        accept(batch.cell(), batch, batch.ancestry(batch.cell(), version -> null), plan, true, null);
+        accept(batch.propose(version -> null, null, prepared.isBusy()));
         return true;
     }
 
-    private boolean canUseFastPath(ReplicaPlan plan) {
-        return !hasTriedFastPath
-                && CasRound.isMajorityWithAnyPeer(plan, level)
-                && !queue.hasPossibleRetry()
-                && !shared.fairness().isContended(key);
-    }
-
-    /**
-     * Applies the queued operations to the local replica's cell, and starts the round trip that validates the result.
-     *
-     * @return false if a prepare phase is needed
-     */
-    private boolean tryFastPath(@Nullable Cell local, ReplicaPlan plan) {
-        hasTriedFastPath = true;
-        ballot = context.hybridClock().stamp();
-        if (local != null && !ballot.isAfter(local.version())) {
-            return false;
+    /** Applies the queued operations to a cell that may be stale. Returns null if it may already include one of them. */
+    private @Nullable CasBatch applySpeculatively(@Nullable Cell current, Version nextBallot) {
+        if ((current != null && !nextBallot.isAfter(current.version()))
+                || !context.replica().includesNone(key, current, queue.ids())) {
+            return null;
         }
-        CasBatch batch = new CasBatch(context, queue, local, ballot);
+        ballot = nextBallot;
+        CasBatch batch = new CasBatch(context, queue, current, ballot);
         batch.applySpeculatively();
-        if (batch.isEmpty() || batch.hasUnrecordedIds()) {
-            return false;
-        }
-        return batch.isChanged() ? tryConditionalAccept(batch, local, plan) : tryConfirm(batch, local, plan);
+        return batch;
     }
 
-    private boolean tryConditionalAccept(CasBatch batch, @Nullable Cell local, ReplicaPlan plan) {
-        Replica replica = context.replica();
-        List<ProposalRecord> ancestry = batch.ancestry(batch.cell(), version -> replica.linkOf(key, version));
-        if (!replica.tryPromise(key, ancestry.getFirst(), context.calls().nextId())) {
+    // ---- fast path
+
+    /** Tries to apply the queued operations to the local replica's cell, and to validate the result in one round trip. */
+    private boolean tryFastPath(boolean isFollowUp) {
+        if (route == Route.BOTH_PHASES || !FastPath.isPossible(plan, level)) {
             return false;
         }
-        accept(batch.cell(), batch, ancestry, plan, true, local == null ? Digest.ABSENT : Digest.of(local));
+        boolean isBlind = queue.hasOnlyWrites() && plan.ring().version() >= ClusterVersion.V6;
+        ReadOutcome.Found local = isBlind
+                ? FastPath.basisOfWrite(context, key)
+                : context.replica().readFromMemory(key, true);
+        if (local == null && isBlind && route == Route.FAST_PATH) {
+            loadLocalCell();
+            return true;
+        }
+        route = Route.BOTH_PHASES;
+        CasBatch batch = local == null
+                ? null
+                : applySpeculatively(local.cell(), context.hybridClock().stamp());
+        if (batch == null || batch.isEmpty() || batch.hasUnrecordedIds()) {
+            return false;
+        }
+        return batch.isChanged()
+                ? tryConditionalAccept(batch, isFollowUp || queue.size() > 1)
+                : !isBlind && tryConfirm(batch);
+    }
+
+    /** Waits briefly for the local replica's disk, which is faster than a round trip with the old values. */
+    private void loadLocalCell() {
+        route = Route.FAST_PATH_AFTER_LOAD;
+        Paused loading = new Paused(WaitCause.DISK, null);
+        await(loading);
+        timer.after(timer.shortTimeoutNanos(deadlineNanos), this::start);
+        context.replica().load(key, () -> {
+            if (state.equals(loading)) {
+                timer.after(0, this::start);
+            }
+        });
+    }
+
+    private boolean tryConditionalAccept(CasBatch batch, boolean isFollowUp) {
+        Cell local = batch.current();
+        Digest basis = local == null ? Digest.ABSENT : Digest.of(local);
+        // A sole replica is a majority. With more, a majority already knows the link of any stored cell.
+        Proposal proposal = batch.propose(version -> null, plan.size() == 1 ? null : basis, isFollowUp);
+        if (!context.replica()
+                .tryPromise(key, proposal.ancestry().getFirst(), context.calls().nextId())) {
+            return false;
+        }
+        int bytes = key.bytes().length + proposal.bytes();
+        if (queue.size() == 1
+                && plan.ring().version() >= ClusterVersion.V6
+                && plan.isWithinLocalRegion()
+                && !trace.needsAllSteps()
+                && shared.batches().canAdd(plan, level, bytes)
+                && context.replica().isPromiseDurable(ballot)) {
+            Batched batched = new Batched(proposal);
+            enter(batched);
+            shared.batches().add(batched, bytes);
+        } else {
+            accept(proposal);
+        }
         return true;
     }
 
     /** Confirms a batch that changes nothing in the same way as a SERIAL read, without a promise. */
-    private boolean tryConfirm(CasBatch batch, @Nullable Cell local, ReplicaPlan plan) {
-        if (batch.hasIds()
+    private boolean tryConfirm(CasBatch batch) {
+        Cell local = batch.current();
+        if (plan.size() == 1
+                || batch.hasIds()
                 || batch.hasFence()
                 || !context.replica().isSettled(key, local)
                 || (local != null && context.limits().expiredWithinClockSkew(local, context.wallMillis()))) {
             return false;
         }
-        unconfirmed = batch;
-        if (nextRound(Phase.CONFIRMING, plan)) {
+        CasRound round = newRound();
+        if (tryStart(new Confirming(round, batch))) {
             round.confirm(trace, new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key), local);
         }
         return true;
     }
 
-    /** Sets up the next phase, and returns whether enough replicas are alive to run it. */
-    private boolean nextRound(Phase phaseOfRound, ReplicaPlan plan) {
-        context.calls().close(id);
-        phase = phaseOfRound;
-        id = context.calls().open(this);
-        isTimeoutShortened = false;
-        round = new CasRound(context, plan, level, context.plans().alive(plan));
-        trace.redirectWaits(queue.waitsOfRound(round.startedNanos()), round.startedNanos());
-        if (round.responses().cannotSucceed() && waitForReplicas()) {
+    /** The proposal of one operation is in a batch, which counts the replies until one is late or unusual. */
+    private final class Batched implements State, BatchedWrite {
+        private final Proposal proposal;
+        private final CasCall<?> call;
+        private final ReplicaPlan batchedPlan = plan;
+
+        Batched(Proposal proposal) {
+            this.proposal = proposal;
+            this.call = proposal.operations().getFirst().call();
+        }
+
+        Proposal proposal() {
+            return proposal;
+        }
+
+        @Override
+        public ReplicaPlan plan() {
+            return batchedPlan;
+        }
+
+        @Override
+        public Consistency level() {
+            return level;
+        }
+
+        @Override
+        public TraceRecorder trace() {
+            return call.trace();
+        }
+
+        @Override
+        public PeerRequest.Store request(long requestId) {
+            return proposal.request(requestId, batchedPlan, deadlineNanos, key);
+        }
+
+        @Override
+        public boolean mayStart(long nowNanos) {
+            return call.mayStart(context.times(), nowNanos);
+        }
+
+        @Override
+        public void complete(int holders) {
+            if (state == this) {
+                onAccepted(proposal, holders, 0);
+            }
+        }
+
+        @Override
+        public void resume(PeerRequest.Store request, int holders, long sentNanos) {
+            if (state == this) {
+                CasRound round = new CasRound(context, batchedPlan, level, batchedPlan.all(), sentNanos);
+                round.sentInBatch(request, holders);
+                awaitReplies(new Accepting(round, proposal), request.id());
+                if (holders != 0) {
+                    trace.startLocalWait(WaitCause.DISK);
+                }
+            }
+        }
+
+        @Override
+        public void startAlone() {
+            if (state == this) {
+                enter(IDLE);
+                start();
+            }
+        }
+    }
+
+    // ---- rounds
+
+    private CasRound newRound() {
+        // The round must not overtake batched reads and writes.
+        shared.batches().send();
+        return new CasRound(context, plan, level, context.plans().alive(plan), context.now());
+    }
+
+    /** Enters a round, and returns true, if enough replicas are alive. Otherwise waits for them or fails. */
+    private boolean tryStart(InRound next) {
+        CasRound round = next.round();
+        if (round.responses().cannotSucceed() && waitForReplicas(round)) {
             return false;
         }
         trace.recordUnreachable(plan, round.unreachable());
@@ -383,31 +533,36 @@ final class CasProposer implements PendingOperation {
             fail(round.unavailable());
             return false;
         }
-        timer.after(timer.roundTimeoutNanos(deadlineNanos), this::onRoundTimeout);
+        awaitReplies(next, context.calls().nextId());
         return true;
     }
 
-    /**
-     * Schedules a restart if unreachable replicas are worth waiting for, and returns whether it did. This phase has
-     * sent nothing, so its proposal is not in doubt.
-     */
-    private boolean waitForReplicas() {
+    private void awaitReplies(InRound next, long requestId) {
+        CasRound round = next.round();
+        await(next);
+        id = requestId;
+        context.calls().register(id, this);
+        trace.redirectWaits(queue.waitsOfRound(round.startedNanos()), round.startedNanos());
+        timer.startRound(deadlineNanos, () -> onRoundTimeout(round));
+    }
+
+    /** Schedules a restart if unreachable replicas are worth waiting for, and returns whether it did. */
+    private boolean waitForReplicas(CasRound round) {
         Timer retry = round.scheduleLivenessRetry(deadlineNanos, this::start);
-        if (retry == null && !doubts.calls().isEmpty()) {
+        if (retry == null && !callsInDoubt().isEmpty()) {
             // Only those replicas can resolve the in-doubt proposal, so keep waiting until the deadline.
             retry = context.timers().after(IN_DOUBT_POLL_INTERVAL, this::start);
         }
         if (retry == null) {
             return false;
         }
-        pause(WaitCause.REPLICA, retry);
+        pause(new Paused(WaitCause.REPLICA, null), retry);
         timer.resetRoundTimeout();
         timer.resetConflicts();
-        proposal = null;
         return true;
     }
 
-    private void send(PeerRequest request) {
+    private void send(CasRound round, PeerRequest request) {
         round.sendToPeers(trace, request);
         // The local replica comes last: it may reply synchronously, which may end this round or start the next.
         round.sendToSelf(trace);
@@ -415,79 +570,65 @@ final class CasProposer implements PendingOperation {
 
     @Override
     public void receive(long replyId, int index, PeerReply reply) {
-        if (replyId == id && phase != Phase.ENDED && round.recordReply(index, reply)) {
-            if (reply instanceof PeerReply.Promised promise
-                    && timer.allowFor(promise.cell())
-                    && phase == Phase.PREPARING
-                    && !isTimeoutShortened) {
-                timer.after(timer.roundTimeoutNanos(deadlineNanos), this::onRoundTimeout);
+        if (replyId == id && state instanceof InRound current && current.round().recordReply(index, reply)) {
+            CasRound round = current.round();
+            if (reply instanceof PeerReply.Promised promise && timer.allowFor(promise.cell())) {
+                timer.startRound(deadlineNanos, () -> onRoundTimeout(round));
             }
             if (round.canAcceptLocally()) {
                 round.sendToSelf(trace);
             } else {
-                advance();
+                advance(current);
             }
         }
     }
 
-    private void advance() {
-        switch (phase) {
-            case PREPARING, ACCEPTING -> {
-                if (round.responses().isMet()) {
-                    context.times().recordRoundTrip(context.now() - round.startedNanos());
-                    if (phase == Phase.ACCEPTING) {
-                        accepted();
-                    } else if (doubts.needsMorePromises(round)) {
-                        awaitMorePromises();
-                    } else if (round.responses().acknowledged() == round.plan().localMask()) {
-                        // A sole replica promises synchronously, so a chain of operations could overflow the stack.
-                        timer.after(0, this::validateTags);
-                    } else {
-                        validateTags();
-                    }
-                } else if (round.responses().cannotSucceed() && !round.mayAllReject()) {
-                    abandonRound();
-                } else if (round.preemptingVersion() != null && !isTimeoutShortened) {
-                    isTimeoutShortened = true;
-                    timer.after(timer.preemptedTimeoutNanos(deadlineNanos), this::onRoundTimeout);
+    private void advance(InRound current) {
+        CasRound round = current.round();
+        if (round.responses().isMet()) {
+            onMajority(current);
+        } else if (current instanceof Confirming) {
+            // Do not wait for the other peer, which may be stalled.
+            start();
+        } else if (round.responses().cannotSucceed() && !round.mayAllReject()) {
+            abandon(round);
+        } else if (round.preemptingVersion() != null) {
+            timer.shorten(deadlineNanos, () -> onRoundTimeout(round));
+        }
+    }
+
+    private void onMajority(InRound current) {
+        CasRound round = current.round();
+        long elapsedNanos = context.now() - round.startedNanos();
+        int holders = round.responses().acknowledged();
+        switch (current) {
+            case Confirming confirming ->
+                complete(confirming.batch().operations(), confirming.batch().current(), holders, elapsedNanos);
+            case Preparing preparing -> {
+                context.times().recordRoundTrip(elapsedNanos);
+                onMajorityPromised(preparing);
+            }
+            case Accepting accepting -> {
+                context.times().recordRoundTrip(elapsedNanos);
+                if (round.propagate(id, trace, accepting.proposal().cell())) {
+                    id = NO_REQUEST_ID;
                 }
+                onAccepted(accepting.proposal(), holders, elapsedNanos);
             }
-            case CONFIRMING -> {
-                if (round.responses().isMet()) {
-                    CasBatch batch = Objects.requireNonNull(unconfirmed);
-                    Cell current = batch.current();
-                    complete(
-                            batch.operations(),
-                            current == null ? null : current.version(),
-                            round.responses().counted());
-                } else {
-                    // Do not wait for the other peer, which may be stalled.
-                    start();
-                }
-            }
-            case PAUSED, ENDED -> {}
         }
     }
 
-    /** Waits for the other replicas' evidence on an in-doubt proposal, unless all live replicas have promised. */
-    private void awaitMorePromises() {
-        if (round.preemptingVersion() != null) {
-            onPreempted(round.preemptingVersion());
-        } else if (!round.awaitsReplies()) {
-            validateTags();
-        }
-    }
-
-    private void abandonRound() {
-        if (context.plans().isOutdated(round.plan())) {
+    private void abandon(CasRound round) {
+        if (context.plans().isOutdated(plan)) {
             restart(Reason.RING_CHANGE);
         } else if (round.preemptingVersion() != null) {
-            onPreempted(round.preemptingVersion());
+            onPreempted(round, round.preemptingVersion());
         } else if (round.failure() instanceof Failure.Overloaded) {
             recordInDoubt();
-            pause(WaitCause.REPLICA, context.times().afterOverloadBackoff(trace, () -> restart(Reason.REPLACEMENT)));
+            pause(
+                    new Paused(WaitCause.REPLICA, null),
+                    context.times().afterOverloadBackoff(trace, () -> restart(Reason.REPLACEMENT)));
         } else if (!round.isAwaitingNewerRing()) {
-            recordInDoubt();
             fail(round.failure());
         }
     }
@@ -496,129 +637,175 @@ final class CasProposer implements PendingOperation {
      * Handles a higher ballot. Backs off before retrying, because an immediate retry could livelock with the other
      * proposer.
      */
-    private void onPreempted(Version version) {
+    private void onPreempted(CasRound round, Version version) {
         long tooFarAhead = context.hybridClock().millisTooFarAhead(version);
-        recordInDoubt();
         if (tooFarAhead > 0) {
             fail(new Failure.ClockDrift(tooFarAhead, Effect.NONE));
             return;
         }
+        recordInDoubt();
         context.hybridClock().observe(version);
         context.counters().increment(QuorumCounter.CHANGE_CONFLICTS);
         context.hotKeys().onConflict(key, context.now());
         long backoffNanos = timer.nextBackoffNanos(ballot, round.startedNanos(), deadlineNanos);
         Version priority = timer.priority();
         pause(WaitCause.CONFLICT, round.isReserved() || priority != null ? 0 : backoffNanos, () -> {
-            trace.startNextAttempt(Reason.CONFLICT, round.plan());
+            trace.startNextAttempt(Reason.CONFLICT, plan);
             start(priority);
         });
     }
 
-    /** Pauses until an abandoned intent has been resolved. The step that resolves it ends the pause. */
-    private void awaitResolution(TransactionLock lock) {
-        boolean needsOtherRegion = round.plan().staysInRegion(level)
-                && !context.plans().localRegion().equals(lock.region());
-        pause(WaitCause.CONFLICT, needsOtherRegion ? REMOTE_LOCK_BACKOFF_NANOS : LOCK_BACKOFF_NANOS, this::start);
-        blockingLock = lock;
-        shared.resolveLock().accept(key, lock);
-    }
-
     private void pause(WaitCause cause, long nanos, Runnable callback) {
-        pause(cause, context.timers().after(Duration.ofNanos(nanos), callback));
+        pause(new Paused(cause, null), context.timers().after(Duration.ofNanos(nanos), callback));
     }
 
-    private void pause(WaitCause cause, Timer resume) {
-        endRoundWaits();
-        pauseCause = cause;
-        phase = Phase.PAUSED;
-        context.calls().close(id);
+    private void pause(Paused paused, Timer resume) {
+        await(paused);
         timer.set(resume);
         releaseKey();
     }
 
-    /** Stops the trace from recording waits, because the operations no longer wait for its replies. */
-    private void endRoundWaits() {
-        trace.redirectWaits(WaitRecorder.NONE, round.startedNanos());
-    }
-
     /** Abandons a phase whose replies take too long, and retries. */
-    private void onRoundTimeout() {
+    private void onRoundTimeout(CasRound round) {
         boolean isPastHalfTime = context.now() - trace.startedNanos() > trace.deadlineNanos() - context.now();
-        if (phase == Phase.PREPARING && round.responses().isMet() && isPastHalfTime) {
+        if (state instanceof Preparing preparing
+                && round.responses().isMet()
+                && (isPastHalfTime || !doubts.needsMorePromises(round))) {
             // Stop waiting for further promises, so that a stalled replica does not fail the key's other operations.
-            validateTags();
+            validateTags(preparing);
         } else if (round.preemptingVersion() == null) {
             trace.timedOut(Action.PREPARE, Action.ACCEPT, Action.DIGEST);
             timer.doubleRoundTimeout();
             restart(Reason.REPLACEMENT);
         } else {
-            onPreempted(round.preemptingVersion());
+            onPreempted(round, round.preemptingVersion());
         }
     }
 
     private void restart(Reason reason) {
         recordInDoubt();
-        trace.startNextAttempt(reason, round.plan());
+        trace.startNextAttempt(reason, plan);
         start();
     }
 
-    /** Records an abandoned proposal as in doubt, unless every replica has rejected it permanently. */
-    private void recordInDoubt() {
-        if (phase == Phase.ACCEPTING && proposal != null && round.mayBeAccepted()) {
-            doubts.add(proposal.cell().version(), round.plan().epoch(), proposal.operations());
+    /** Returns the proposal in flight, unless every replica has rejected it permanently. */
+    private @Nullable Proposal unresolvedProposal() {
+        if (state instanceof Accepting accepting) {
+            return accepting.round().mayBeAccepted() ? accepting.proposal() : null;
         }
-        proposal = null;
+        return state instanceof Batched batched ? batched.proposal() : null;
     }
 
-    /** Ends the prepare phase. If the newest cell has tags, first reads their records. */
-    private void validateTags() {
+    private void recordInDoubt() {
+        Proposal proposal = unresolvedProposal();
+        if (proposal != null) {
+            doubts.add(proposal.cell().version(), plan.epoch(), proposal.operations());
+        }
+    }
+
+    @Override
+    public void ringChanged() {
+        if (state instanceof InRound current) {
+            if (context.plans().isOutdated(plan)) {
+                restart(Reason.RING_CHANGE);
+            } else {
+                advance(current);
+            }
+        }
+    }
+
+    // ---- prepare phase
+
+    private void prepare(@Nullable Version priority, boolean isFollowUp) {
+        CasRound round = newRound();
+        ballot = context.hybridClock().stamp();
+        if (!tryStart(new Preparing(round, isFollowUp))) {
+            return;
+        }
+        List<IdempotencyKey> searched = queue.originsToCheck(doubts.calls());
+        Version since = recordsSince;
+        for (Version inDoubt : doubts.versions()) {
+            since = since == null || since.isAfter(inDoubt) ? inDoubt : since;
+            if (plan.ring().version() >= ClusterVersion.V6 && searched.size() < PeerRequest.MAX_OPERATIONS) {
+                searched.add(new IdempotencyKey(inDoubt, round.startedNanos(), true));
+            }
+        }
+        send(round, new PeerRequest.Prepare(id, plan.epoch(), deadlineNanos, key, ballot, since, searched, priority));
+    }
+
+    /** Ends the prepare phase, unless more evidence can decide whether an earlier proposal has taken effect. */
+    private void onMajorityPromised(Preparing preparing) {
+        CasRound round = preparing.round();
+        Version undecided = queue.lowestUndecidedId(round);
+        if (undecided != null && !round.hasRecordsSince(EarlierAttempts.lowestVersion(undecided))) {
+            recordsSince = EarlierAttempts.lowestVersion(undecided);
+            start();
+        } else if (undecided != null || doubts.needsMorePromises(round)) {
+            if (round.preemptingVersion() != null) {
+                onPreempted(round, round.preemptingVersion());
+            } else if (!round.awaitsReplies()) {
+                validateTags(preparing);
+            }
+        } else if (round.responses().acknowledged() == plan.localMask()) {
+            // A sole replica promises synchronously, so a chain of operations could overflow the stack.
+            timer.after(0, () -> validateTags(preparing));
+        } else {
+            validateTags(preparing);
+        }
+    }
+
+    /** Ends the prepare phase. If the operations depend on a cell with tags, first reads their records. */
+    private void validateTags(Preparing preparing) {
+        CasRound round = preparing.round();
         if (!(round.promised().newest() instanceof Cell.Live entry)
-                || TagEnvelope.tags(entry).isEmpty()) {
-            onPromised(true);
+                || TagEnvelope.tags(entry).isEmpty()
+                || queue.hasOnlyWrites()) {
+            onPromised(preparing, true);
             return;
         }
         // Ignore further promises, which could contain another cell. The reads have their own timeout.
         context.calls().close(id);
         id = NO_REQUEST_ID;
         timer.stop();
-        CasRound validated = round;
         context.tags()
                 .validate(
                         key,
                         entry,
-                        round.plan().majorityLevel(level),
+                        plan.majorityLevel(level),
                         deadlineNanos,
                         areValid -> {
-                            if (round == validated && phase == Phase.PREPARING) {
-                                onPromised(areValid);
+                            if (isIn(round)) {
+                                onPromised(preparing, areValid);
                             }
                         },
                         failure -> {
-                            if (round == validated && phase == Phase.PREPARING) {
+                            if (isIn(round)) {
                                 fail(failure);
                             }
                         });
     }
 
     /** Applies the queued operations once a majority has promised, and starts the accept phase if needed. */
-    private void onPromised(boolean areTagsValid) {
-        if (expireOverdue()) {
+    private void onPromised(Preparing preparing, boolean areTagsValid) {
+        CasRound round = preparing.round();
+        long now = context.now();
+        if (expireOverdue(now)) {
             return;
         }
         Cell current = round.promised().newest();
         if (current != null && !ballot.isAfter(current.version())) {
-            onPreempted(current.version());
+            onPreempted(round, current.version());
             return;
         }
-        if (queue.markDelayedAsRetries() || queue.markKnownAsRetries(round.promised(), current)) {
+        if (queue.markDelayedAsRetries(now) || queue.markKnownAsRetries(round.promised(), current)) {
             start();
             return;
         }
         CasBatch batch = new CasBatch(context, queue, current, ballot);
         batch.setTagsValid(areTagsValid);
-        batch.findAlreadyApplied(doubts.resolve(round), round.promised(), round.timeout(Effect.UNKNOWN));
+        batch.findAlreadyApplied(doubts, round);
         batch.applyAll();
-        if (phase != Phase.PREPARING) {
+        if (!isIn(round)) {
             // Failing the last operation may have ended this proposer.
             return;
         }
@@ -631,75 +818,68 @@ final class CasProposer implements PendingOperation {
                 && batch.hasNoPossibleDuplicates()
                 && !batch.hasFence()
                 && round.canSkipAccept(current)) {
-            completeReadOnly(batch, current);
+            completeReadOnly(round, batch);
         } else {
-            Cell cell = batch.isChanged() ? batch.cell() : batch.unchangedCell();
             boolean isSettled = current == null || round.isSettled(current);
-            List<ProposalRecord> ancestry = batch.ancestry(
-                    cell, version -> isSettled ? null : round.promised().linkOf(version));
-            accept(cell, batch, ancestry, round.plan(), false, null);
+            accept(batch.propose(
+                    version -> isSettled ? null : round.promised().linkOf(version), null, preparing.isFollowUp()));
         }
+    }
+
+    /** Pauses until an abandoned intent has been resolved. The step that resolves it ends the pause. */
+    private void awaitResolution(TransactionLock lock) {
+        boolean needsOtherRegion =
+                plan.staysInRegion(level) && !context.plans().localRegion().equals(lock.region());
+        pause(
+                new Paused(WaitCause.CONFLICT, lock),
+                context.timers().after(needsOtherRegion ? REMOTE_LOCK_BACKOFF : LOCK_BACKOFF, this::start));
+        shared.resolveLock().accept(key, lock);
     }
 
     /**
      * Completes a read-only batch without an accept phase. Operations that arrived after the prepare request wait for
      * the next round: their clients may have seen a newer value elsewhere, and only an accept phase would detect that.
      */
-    private void completeReadOnly(CasBatch batch, @Nullable Cell current) {
+    private void completeReadOnly(CasRound round, CasBatch batch) {
+        Cell current = batch.current();
         List<Applied<?>> inTime = batch.operations().stream()
                 .filter(applied -> queue.arrivedBeforePrepare(applied.call()))
                 .toList();
-        shared.preparedBallots().putUnused(key, current, ballot, round.plan().epoch(), level);
-        complete(inTime, current == null ? null : current.version(), Integer.bitCount(round.holdersOf(current)));
+        shared.preparedBallots().putUnused(key, current, ballot, plan.epoch(), level);
+        complete(inTime, current, round.holdersOf(current), context.now() - round.startedNanos());
     }
 
     // ---- accept phase
 
-    /**
-     * Starts the accept phase.
-     *
-     * @param basis the condition, if only the local replica has promised the ballot; otherwise null
-     */
-    private void accept(
-            Cell cell,
-            CasBatch batch,
-            List<ProposalRecord> ancestry,
-            ReplicaPlan plan,
-            boolean isInOneTrip,
-            @Nullable Digest basis) {
-        Version next = (isFollowUp || batch.expectsFollowUp()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
-                ? context.hybridClock().stamp()
-                : null;
-        Cell current = batch.current();
-        Version replaced = current == null ? Version.ZERO : current.version();
-        Invariants.check(ballot.isAfter(replaced), "ballot %s would replace the newer cell %s", ballot, replaced);
-        Invariants.check(next == null || next.isAfter(ballot), "ballot %s is followed by ballot %s", ballot, next);
-        proposal = new Proposal(cell, batch.operations(), isInOneTrip, next);
-        timer.allowFor(cell);
-        if (nextRound(Phase.ACCEPTING, plan)) {
-            PeerRequest request =
-                    new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis);
-            if (basis != null) {
-                sendConditionally(request);
-            } else if (round.isLastPair()) {
-                sendToPeerFirst(request);
-            } else {
-                send(request);
-            }
+    private void accept(Proposal proposal) {
+        timer.allowFor(proposal.cell());
+        CasRound round = newRound();
+        if (!tryStart(new Accepting(round, proposal))) {
+            return;
+        }
+        PeerRequest request = proposal.request(id, plan, deadlineNanos, key);
+        if (proposal.basis() != null) {
+            sendConditionally(round, request);
+        } else if (round.isLastPair()) {
+            sendToPeerFirst(round, request);
+        } else {
+            send(round, request);
         }
     }
 
     /** Sends a proposal that only the local replica has promised, once that promise is durable. */
-    private void sendConditionally(PeerRequest request) {
-        CasRound promised = round;
+    private void sendConditionally(CasRound round, PeerRequest request) {
         trace.startLocalWait(WaitCause.DISK);
+        // If the local disk hangs, the peers can still run both phases.
+        timer.after(timer.shortTimeoutNanos(deadlineNanos), () -> restart(Reason.REPLACEMENT));
         context.replica().whenPromiseIsDurable(ballot, () -> {
-            if (round != promised || phase != Phase.ACCEPTING) {
+            if (!isIn(round) || expireOverdue(context.now())) {
                 return;
             }
             trace.endLocalWait();
+            timer.startRound(deadlineNanos, () -> onRoundTimeout(round));
             if (round.isLastPair()) {
-                sendToPeerFirst(request);
+                sendToPeerFirst(round, request);
             } else {
                 round.sendToPeers(trace, request);
             }
@@ -710,17 +890,16 @@ final class CasProposer implements PendingOperation {
      * Makes the two live replicas agree on a proposal: the local one holds the key, and accepts after the peer. If only
      * one of them accepted and a plain write followed, only the replica that is down would know the outcome.
      */
-    private void sendToPeerFirst(PeerRequest request) {
-        CasRound holding = round;
+    private void sendToPeerFirst(CasRound round, PeerRequest request) {
         releaseKey = context.replica().hold(key, ballot);
         context.replica().findConflict(key, ballot, conflicting -> {
-            if (round != holding || phase != Phase.ACCEPTING) {
+            if (!isIn(round)) {
                 return;
             }
             if (conflicting == null) {
                 round.sendToPeers(trace, request);
             } else {
-                onPreempted(conflicting);
+                onPreempted(round, conflicting);
             }
         });
     }
@@ -733,55 +912,51 @@ final class CasProposer implements PendingOperation {
         }
     }
 
-    private void accepted() {
-        Proposal accepted = Objects.requireNonNull(proposal);
-        if (round.propagate(id, trace, accepted.cell())) {
-            id = NO_REQUEST_ID;
-        }
+    private void onAccepted(Proposal accepted, int holders, long roundTripNanos) {
         doubts.clear();
         if (accepted.isInOneTrip()) {
             context.counters().increment(QuorumCounter.CHANGES_IN_ONE_TRIP);
         }
         boolean hadConflict = timer.recordSuccess();
-        // After a conditional accept, the next operation can take the fast path again.
-        if (!hadConflict && (accepted.next() != null || !round.isConditional())) {
+        // After the fast path, the next operation can take it again.
+        if (!hadConflict && (accepted.next() != null || (accepted.basis() == null && plan.size() > 1))) {
             shared.preparedBallots()
                     .put(
                             key,
                             new PreparedBallot(
                                     accepted.cell(),
                                     accepted.next(),
-                                    round.plan().epoch(),
+                                    plan.epoch(),
                                     level,
-                                    true,
-                                    isFollowUp || accepted.next() == null));
+                                    accepted.isFollowUp() || accepted.next() == null));
         }
-        complete(
-                accepted.operations(),
-                accepted.cell().version(),
-                Integer.bitCount(round.responses().acknowledged()));
-        context.tags().extendRecords(key, accepted.cell());
+        complete(accepted.operations(), accepted.cell(), holders, roundTripNanos);
+        if (!accepted.isBlind()) {
+            context.tags().extendRecords(key, accepted.cell());
+        }
     }
 
-    private void complete(List<Applied<?>> all, @Nullable Version version, int holders) {
-        context.calls().close(id);
-        timer.stop();
-        phase = Phase.PAUSED;
-        proposal = null;
-        hasTriedFastPath = false;
-        endRoundWaits();
+    /** Completes operations with the cell that the replicas in the bit mask {@code holders} have, and starts the next ones. */
+    private void complete(List<Applied<?>> all, @Nullable Cell cell, int holders, long roundTripNanos) {
+        enter(IDLE);
+        route = Route.FAST_PATH;
+        recordsSince = null;
         timer.resetConflicts();
         timer.resetRoundTimeout();
-        int required = round.responses().required();
+        int required = plan.rule(level).required(holders, plan);
         int waiting = queue.size() - all.size();
-        all.forEach(applied -> applied.complete(version, holders, required));
-        if (phase == Phase.ENDED) {
+        for (Applied<?> applied : all) {
+            applied.complete(cell == null ? null : cell.version(), Integer.bitCount(holders), required);
+        }
+        if (state instanceof Ended) {
             return;
         }
         queue.removeCompleted();
-        long delayNanos = delay.begin(all.size(), waiting, queue.size(), context.now() - round.startedNanos());
+        long delayNanos = delay.begin(all.size(), waiting, queue.size(), roundTripNanos);
         if (delayNanos > 0 && !queue.hasTransactionStep()) {
             pause(WaitCause.QUEUE, delayNanos, this::start);
+        } else if (queue.size() == 0) {
+            end();
         } else {
             start();
         }
@@ -789,21 +964,38 @@ final class CasProposer implements PendingOperation {
 
     // ---- timeouts and failures
 
+    /** Returns the operations that may have changed the key, or may still do so. */
+    private Set<CasCall<?>> callsInDoubt() {
+        Set<CasCall<?>> inDoubt = doubts.calls();
+        // A proposal that waits for the local disk has not been sent yet, but will be.
+        Proposal proposal =
+                state instanceof Accepting accepting && !accepting.round().isSent()
+                        ? accepting.proposal()
+                        : unresolvedProposal();
+        if (proposal != null) {
+            InDoubtProposals.addModifying(proposal.operations(), inDoubt);
+        }
+        queue.all().stream().filter(CasCall::isPossiblyApplied).forEach(inDoubt::add);
+        return inDoubt;
+    }
+
+    private Failure timeout(Effect effect) {
+        return state instanceof InRound current
+                ? current.round().timeout(effect)
+                : new Failure.Timeout(0, plan.rule(level).required(0, plan), effect);
+    }
+
     private void expire(CasCall<?> call) {
         if (call.isCompleted()) {
             return;
-        }
-        Set<CasCall<?>> inDoubt = doubts.calls();
-        if (phase == Phase.ACCEPTING && proposal != null) {
-            InDoubtProposals.addModifying(proposal.operations(), inDoubt);
         }
         if (call.trace() == trace) {
             trace.timedOut(Action.PREPARE, Action.ACCEPT, Action.DIGEST);
         }
         trace.endWait();
-        call.recordWait(pauseCause, context.now());
-        queue.fail(call, round.timeout(inDoubt.contains(call) ? Effect.UNKNOWN : Effect.NONE));
-        if (phase != Phase.ENDED && queue.areAllCompleted()) {
+        call.recordWait(waitCause(), context.now());
+        queue.fail(call, timeout(callsInDoubt().contains(call) ? Effect.UNKNOWN : Effect.NONE));
+        if (!(state instanceof Ended) && queue.areAllCompleted()) {
             end();
         }
     }
@@ -813,47 +1005,29 @@ final class CasProposer implements PendingOperation {
      * retry timer can run before the deadline timers, and an operation that its client has abandoned must not be
      * applied.
      */
-    private boolean expireOverdue() {
-        long now = context.now();
+    private boolean expireOverdue(long nowNanos) {
         for (CasCall<?> call : queue.all()) {
-            if (now - call.trace().deadlineNanos() >= 0) {
+            if (nowNanos - call.trace().deadlineNanos() >= 0) {
                 expire(call);
             }
         }
-        return phase == Phase.ENDED;
+        return state instanceof Ended;
     }
 
     /** Fails all queued operations. */
     private void fail(Failure failure) {
-        Set<CasCall<?>> inDoubt = doubts.calls();
+        Set<CasCall<?>> inDoubt = callsInDoubt();
         List<CasCall<?>> all = queue.all();
-        Failure unknown = QuorumFailures.withUnknownEffect(failure, round.timeout(Effect.UNKNOWN));
+        Failure unknown = QuorumFailures.withUnknownEffect(failure, timeout(Effect.UNKNOWN));
         Failure none = QuorumFailures.withoutEffect(failure);
         end();
         all.forEach(call -> queue.fail(call, inDoubt.contains(call) ? unknown : none));
     }
 
     private void end() {
-        phase = Phase.ENDED;
-        endRoundWaits();
-        context.calls().close(id);
+        enter(new Ended());
         shared.onEnd().accept(key, this);
         queue.clear();
-        timer.stop();
         releaseKey();
-    }
-
-    @Override
-    public void ringChanged() {
-        switch (phase) {
-            case PREPARING, ACCEPTING, CONFIRMING -> {
-                if (context.plans().isOutdated(round.plan())) {
-                    restart(Reason.RING_CHANGE);
-                } else {
-                    advance();
-                }
-            }
-            case PAUSED, ENDED -> {}
-        }
     }
 }

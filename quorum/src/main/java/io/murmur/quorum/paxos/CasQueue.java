@@ -12,12 +12,14 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.replica.CasAcceptor;
+import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,16 @@ final class CasQueue {
         return waiting.stream().anyMatch(CasCall::isTransactionStep);
     }
 
+    /** Returns whether all operations are puts and deletes. */
+    boolean hasOnlyWrites() {
+        for (CasCall<?> call : waiting) {
+            if (call.write() == null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     boolean areAllCompleted() {
         return waiting.stream().allMatch(CasCall::isCompleted);
     }
@@ -87,8 +99,7 @@ final class CasQueue {
     }
 
     /** Records a wait of each operation, which lasted since its last recorded one. */
-    void recordWait(WaitCause cause) {
-        long now = context.now();
+    void recordWait(WaitCause cause, long now) {
         for (CasCall<?> call : waiting) {
             call.recordWait(cause, now);
         }
@@ -137,8 +148,8 @@ final class CasQueue {
     }
 
     /** Returns the latest deadline of the queued operations, or the current time if that is later. */
-    long latestDeadlineNanos() {
-        long latest = context.now();
+    long latestDeadlineNanos(long now) {
+        long latest = now;
         for (CasCall<?> call : waiting) {
             if (call.trace().deadlineNanos() - latest > 0) {
                 latest = call.trace().deadlineNanos();
@@ -148,15 +159,14 @@ final class CasQueue {
     }
 
     /**
-     * Marks operations as possible retries once they have waited long enough for their clients to retry elsewhere.
+     * Marks operations with legacy ids as possible retries once they have waited long enough for their clients to retry elsewhere.
      *
      * @return whether any operation was newly marked
      */
-    boolean markDelayedAsRetries() {
-        long now = context.now();
+    boolean markDelayedAsRetries(long now) {
         boolean isAnyNew = false;
         for (CasCall<?> call : waiting) {
-            if (call.origin() != null
+            if (call.hasLegacyId()
                     && !call.isPossibleRetry()
                     && now - call.trace().startedNanos() > CallTimes.MIN_CLIENT_RETRY_NANOS) {
                 call.markPossibleRetry();
@@ -167,7 +177,7 @@ final class CasQueue {
     }
 
     /**
-     * Marks first attempts as possible retries if a replica already knows their id. Such an attempt arrived after its
+     * Marks first attempts with legacy ids as possible retries if a replica already knows their id. Such an attempt arrived after its
      * own retry, so all replicas must search for it.
      *
      * @return whether any operation was newly marked
@@ -177,7 +187,7 @@ final class CasQueue {
         for (CasCall<?> call : waiting) {
             IdempotencyKey origin = call.origin();
             if (origin != null
-                    && !origin.isRetry()
+                    && !call.needsProof()
                     && promised.isMentioned(origin.version())
                     && (current == null || promised.recordedResult(current, origin.version()) == null)) {
                 call.markPossibleRetry();
@@ -205,26 +215,49 @@ final class CasQueue {
         for (CasCall<?> call : waiting) {
             IdempotencyKey origin = call.origin();
             if (origin != null && originsToCheck.size() < PeerRequest.MAX_OPERATIONS) {
-                originsToCheck.add(origin);
+                originsToCheck.add(new IdempotencyKey(origin.version(), origin.sinceNanos(), call.needsProof()));
                 checkedForDuplicates.add(call);
             }
         }
         return originsToCheck;
     }
 
-    /**
-     * Returns whether no queued operation needs a duplicate check, and the prepared ballot is
-     * {@linkplain CasAcceptor#canInclude recent enough} for all of them.
-     */
-    boolean canUsePreparedBallot(PreparedBallot prepared) {
-        Version promised = prepared.next();
+    /** Returns the ids of the operations. */
+    List<Version> ids() {
+        List<Version> ids = new ArrayList<>(0);
         for (CasCall<?> call : waiting) {
             IdempotencyKey origin = call.origin();
-            if (origin != null
-                    && promised != null
-                    && (!prepared.isPromisedAhead()
-                            || origin.isRetry()
-                            || !CasAcceptor.canInclude(origin.version(), promised))) {
+            if (origin != null) {
+                ids.add(origin.version());
+            }
+        }
+        return ids;
+    }
+
+    /** Returns the lowest id for which the promises so far do not show whether it has taken effect, or null. */
+    @Nullable
+    Version lowestUndecidedId(CasRound round) {
+        return checkedForDuplicates.stream()
+                .filter(call ->
+                        !call.isCompleted() && EarlierAttempts.of(call, round) instanceof EarlierAttempts.Unknown)
+                .map(call -> Objects.requireNonNull(call.origin()).version())
+                .min(Comparator.naturalOrder())
+                .orElse(null);
+    }
+
+    /**
+     * Returns whether a ballot that was prepared in advance is high enough for all operations. A put or delete needs a
+     * recent one even without an id, or it would lose to earlier plain writes and be evicted early.
+     */
+    boolean canUse(Version ballot) {
+        long ageMillis = context.wallMillis() - ballot.wallMillis();
+        for (CasCall<?> call : waiting) {
+            IdempotencyKey origin = call.origin();
+            if ((origin != null && !OperationIds.canInclude(origin.version(), ballot))
+                    || ageMillis
+                            > (call.write() == null
+                                    ? PreparedBallot.MAX_AGE_MILLIS
+                                    : OperationIds.MAX_BALLOT_LAG_MILLIS)) {
                 return false;
             }
         }

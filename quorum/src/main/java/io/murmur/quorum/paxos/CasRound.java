@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
@@ -10,6 +11,7 @@ import io.murmur.model.Digest;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
+import io.murmur.quorum.call.BatchMasks;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumFailures;
@@ -33,6 +35,7 @@ final class CasRound {
 
     private final CallContext context;
     private final QuorumRule rule;
+    private final Consistency level;
 
     /** Replicas that take no part in this phase, and only receive its result: other regions' at LOCAL_SERIAL. */
     private final int learners;
@@ -59,13 +62,14 @@ final class CasRound {
      *
      * @param alive the replicas that are alive
      */
-    CasRound(CallContext context, ReplicaPlan plan, Consistency level, int alive) {
+    CasRound(CallContext context, ReplicaPlan plan, Consistency level, int alive, long startedNanos) {
         this.context = context;
         this.plan = plan;
         this.rule = plan.rule(level);
+        this.level = level;
         this.learners = level.equals(Consistency.LOCAL_SERIAL) ? plan.remoteReplicas() : 0;
         this.responses = new ResponseTracker(plan, rule, alive);
-        this.startedNanos = context.now();
+        this.startedNanos = startedNanos;
 
         this.alive = alive & ~learners;
     }
@@ -89,17 +93,37 @@ final class CasRound {
         return promised;
     }
 
-    /**
-     * Returns whether this node is an acceptor that forms a majority with any one other acceptor, but not alone. This
-     * is the case with two or three replicas.
-     */
-    static boolean isMajorityWithAnyPeer(ReplicaPlan plan, Consistency level) {
-        return plan.self() >= 0 && !plan.isJoint() && plan.rule(level).requiredInCurrentList() == 2;
+    /** Returns whether a set of replicas is a majority. A round at ALL waits for more. */
+    boolean isMajority(int replicas) {
+        return plan.rule(plan.paxosLevel(level)).isMetBy(replicas, plan);
     }
 
-    /** Returns whether a set of replicas is a majority at this round's level. */
-    boolean isMajority(int replicas) {
-        return rule.isMetBy(replicas, plan);
+    /** Returns whether the promises contain the replicas' records from this version on. */
+    boolean hasRecordsSince(Version version) {
+        return request instanceof PeerRequest.Prepare prepare
+                && prepare.since() != null
+                && !prepare.since().isAfter(version);
+    }
+
+    /** Returns whether the replicas were asked to search for this id. */
+    boolean hasSearchedFor(Version id) {
+        return request instanceof PeerRequest.Prepare prepare
+                && Iterables.any(
+                        prepare.operations(), operation -> operation.version().equals(id));
+    }
+
+    /** Returns whether no cell from this version on can have been accepted under an earlier ring. */
+    boolean hasSameOwnersSince(Version version) {
+        return version.wallMillis()
+                > context.plans().lastRingChangeMillis() + context.hybridClock().maxSkewMillis();
+    }
+
+    /** Records that a batch has sent this round's request, and that {@code holders} have accepted it. */
+    void sentInBatch(PeerRequest sent, int holders) {
+        request = sent;
+        contacted = isConditional() && holders == 0 ? alive & ~plan.localMask() : alive;
+        replied = holders;
+        BatchMasks.forEach(holders, responses::acknowledge);
     }
 
     /** Returns whether a replica is down, and the local replica and one peer are the only majority that is left. */
@@ -108,6 +132,10 @@ final class CasRound {
                 && Integer.bitCount(alive) == 2
                 && (alive & plan.localMask()) != 0
                 && isMajority(alive);
+    }
+
+    boolean isSent() {
+        return request != null;
     }
 
     /** Returns whether a replica has not replied to this round's request yet. */
@@ -192,8 +220,12 @@ final class CasRound {
                 rejected(bit, rejected);
                 responses.markFailed(index);
             }
+            // A batch acknowledges a proposal like a write.
             case PeerReply.WriteReply ignored -> {
-                return false;
+                if (!(request instanceof PeerRequest.Accept)) {
+                    return false;
+                }
+                responses.acknowledge(index);
             }
             case PeerReply.HintStored ignored -> {
                 return false;

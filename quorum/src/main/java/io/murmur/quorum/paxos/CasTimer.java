@@ -15,8 +15,8 @@ final class CasTimer {
     /** A round times out after the remaining time divided by this number. */
     private static final int ROUND_TIMEOUT_DIVISOR = 4;
 
-    /** The divisor of the shorter timeout that applies once a replica has reported a higher ballot. */
-    private static final int PREEMPTED_TIMEOUT_DIVISOR = 32;
+    /** The divisor of {@link #shortTimeoutNanos}. */
+    private static final int SHORT_TIMEOUT_DIVISOR = 32;
 
     private static final long MIN_ROUND_TIMEOUT_NANOS = 10_000_000;
 
@@ -42,6 +42,7 @@ final class CasTimer {
     private Version firstPreempted = Version.ZERO;
     private int timeouts;
     private int cellMebibytes;
+    private boolean isShortened;
     private @Nullable Timer timer;
 
     CasTimer(CallContext context, CasFairness fairness, Key key) {
@@ -61,7 +62,23 @@ final class CasTimer {
         timer = next;
     }
 
+    /** Starts or restarts the timeout of a round, unless it has been {@linkplain #shorten shortened}. */
+    void startRound(long deadlineNanos, Runnable onTimeout) {
+        if (!isShortened) {
+            after(roundTimeoutNanos(deadlineNanos), onTimeout);
+        }
+    }
+
+    /** Shortens the timeout of a round after the first replica has reported a higher ballot. */
+    void shorten(long deadlineNanos, Runnable onTimeout) {
+        if (!isShortened) {
+            after(shortTimeoutNanos(deadlineNanos), onTimeout);
+            isShortened = true;
+        }
+    }
+
     void stop() {
+        isShortened = false;
         if (timer != null) {
             timer.cancel();
             timer = null;
@@ -92,9 +109,9 @@ final class CasTimer {
         timeouts = 0;
     }
 
-    /** Returns how long to wait for the remaining replies after one replica has reported a higher ballot. */
-    long preemptedTimeoutNanos(long deadlineNanos) {
-        return timeoutNanos(deadlineNanos, PREEMPTED_TIMEOUT_DIVISOR);
+    /** Returns how long to wait for a reply that a new round can do without. */
+    long shortTimeoutNanos(long deadlineNanos) {
+        return timeoutNanos(deadlineNanos, SHORT_TIMEOUT_DIVISOR);
     }
 
     private long timeoutNanos(long deadlineNanos, int divisor) {

@@ -1,16 +1,20 @@
 package io.murmur.quorum.paxos;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
+import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -160,6 +164,29 @@ final class PrepareResponses {
                                 || isNotAppliedBelow(promised.history().lastPlainWrite(), operationId))
                         && promised.applied().stream()
                                 .noneMatch(done -> done.name().equals(operationId)));
+    }
+
+    /** Returns whether a replica has searched the ancestry of {@code current} completely, without finding this id. */
+    boolean isMissingFromAncestry(Cell current, Version id) {
+        return recordedResult(current, id) == null
+                && Iterables.any(
+                        promises,
+                        promised -> holds(promised, current)
+                                && !promised.forgotten().contains(id));
+    }
+
+    /** Returns the record of an operation in each reported proposal that contains it, by the proposal's version. */
+    NavigableMap<Version, PeerReply.AppliedOperation> proposalsWith(Version operationId) {
+        NavigableMap<Version, PeerReply.AppliedOperation> found = new TreeMap<>();
+        for (PeerReply.Promised promised : promises) {
+            for (ProposalRecord link : promised.links()) {
+                PeerReply.AppliedOperation applied = OperationIds.find(operationId, link);
+                if (applied != null) {
+                    found.put(link.version(), applied);
+                }
+            }
+        }
+        return found;
     }
 
     /**

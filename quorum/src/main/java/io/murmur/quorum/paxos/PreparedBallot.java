@@ -17,13 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param next the ballot that the same majority has promised, or null if no follow-up was expected
  * @param epoch the partition's epoch at that time
  * @param level the level that this majority meets
- * @param isPromisedAhead whether the ballot was promised as part of an accept request, in which case replicas reject it
- *     for operation ids that they already know; otherwise only operations without an id may use it
  * @param isBusy false if the ballot was only prepared because the first operation in a while announced a follow-up, as
  *     the acquisition of a lock does. That follow-up is no reason to expect a third operation
  */
-record PreparedBallot(
-        Cell cell, @Nullable Version next, long epoch, Consistency level, boolean isPromisedAhead, boolean isBusy) {
+record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Consistency level, boolean isBusy) {
 
     /** Maximum age at which a prepared ballot is still tried. */
     static final long MAX_AGE_MILLIS = 10_000;
@@ -74,7 +71,7 @@ record PreparedBallot(
          */
         void putUnused(Key key, @Nullable Cell held, Version ballot, long epoch, Consistency level) {
             if (held != null) {
-                put(key, new PreparedBallot(held, ballot, epoch, level, false, true));
+                put(key, new PreparedBallot(held, ballot, epoch, level, true));
             }
         }
 
@@ -88,7 +85,7 @@ record PreparedBallot(
         }
 
         private @Nullable PreparedBallot remove(Key key) {
-            PreparedBallot prepared = preparedBallots.remove(key);
+            PreparedBallot prepared = preparedBallots.isEmpty() ? null : preparedBallots.remove(key);
             bytes -= prepared == null ? 0 : prepared.cell.weightBytes();
             return prepared;
         }

@@ -202,6 +202,19 @@ public final class ReplicaPlan {
         return rule(requested).isMetBy(regionMasks[0], this) ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
     }
 
+    /**
+     * Returns whether reads and writes at a level are ordered by Paxos. With several regions, ALL and EACH_QUORUM are not,
+     * because they complement the plain writes and local reads of LOCAL_QUORUM.
+     */
+    public boolean isLinearizable(Consistency level) {
+        return level instanceof Consistency.Named named
+                && switch (named) {
+                    case QUORUM, SERIAL, LOCAL_SERIAL -> true;
+                    case LOCAL_QUORUM, EACH_QUORUM, ALL -> isWithinLocalRegion();
+                    case ANY, ONE, TWO, THREE, LOCAL_ONE -> false;
+                };
+    }
+
     /** Returns the level at which a plain request needs the same replicas as {@link #paxosLevel}. */
     public Consistency majorityLevel(Consistency requested) {
         Consistency level = paxosLevel(requested);
@@ -226,7 +239,7 @@ public final class ReplicaPlan {
     }
 
     /** Returns the replicas in the coordinator's zone as a bit mask. */
-    int localZone() {
+    public int localZone() {
         return zoneMask;
     }
 

@@ -32,6 +32,7 @@ public final class ReplicaPlans {
     private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private int rankings;
+    private long lastRingChangeMillis;
     private volatile @Nullable Long lastIsolationNanos;
     private long nextIsolationCheckNanos;
 
@@ -298,6 +299,12 @@ public final class ReplicaPlans {
 
     /** Updates this node's region and zone from the new ring. */
     public void ringChanged() {
+        lastRingChangeMillis = environment.clock().wallMillis();
         findSelf(environment.ring().current());
+    }
+
+    /** Returns when this shard adopted its current ring, in milliseconds since the Unix epoch. */
+    public long lastRingChangeMillis() {
+        return lastRingChangeMillis;
     }
 }

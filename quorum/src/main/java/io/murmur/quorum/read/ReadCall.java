@@ -249,23 +249,17 @@ final class ReadCall {
                 stored == null ? null : TagEnvelope.unwrap(stored), version, responses, TagEnvelope.tags(stored)));
     }
 
-    /**
-     * Returns whether later atomic operations must see this read's result. False for ALL and EACH_QUORUM: they must
-     * also return writes made at weaker levels, which a Paxos majority may not see.
-     */
+    /** Returns whether later atomic operations must see this read's result. */
     boolean isOrderedWithPaxos() {
-        return trace.level() instanceof Consistency.Named named
-                && switch (named) {
-                    case QUORUM, SERIAL, LOCAL_SERIAL -> true;
-                    case LOCAL_QUORUM -> plan.isWithinLocalRegion();
-                    case ANY, ONE, TWO, THREE, ALL, LOCAL_ONE, EACH_QUORUM -> false;
-                };
+        return plan.isLinearizable(trace.level());
     }
 
     /** Repeats the read as a read-only atomic operation, to order it with the atomic operations in flight. */
     void readThroughPaxos() {
         readThroughPaxos(
-                trace.level().isSerial() ? trace.level() : shared.atomics().readLevel(trace.key(), plan));
+                trace.level().isSerial() || trace.level().equals(Consistency.ALL)
+                        ? trace.level()
+                        : shared.atomics().readLevel(trace.key(), plan));
     }
 
     private void readThroughPaxos(Consistency level) {

@@ -1,5 +1,7 @@
 package io.murmur.quorum.replica;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
@@ -11,15 +13,14 @@ import io.murmur.model.Cell;
 import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
-import io.murmur.model.KeyHash;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,17 +47,11 @@ public final class CasAcceptor implements PaxosPromises {
     /** Maximum total size of the keys that have a promise. */
     static final int MAX_BYTES = 1 << 23;
 
-    /** Maximum number of operation ids retained for deduplication. */
-    static final int MAX_OPERATION_IDS = 1 << 16;
-
     /** Number of ancestor links sent with a proposal whose parent cell some replicas may not know. */
     public static final int MAX_ANCESTOR_LINKS = 4;
 
     /** Maximum number of a key's proposals searched for a retry; enough for the time in which a client retries. */
     private static final int MAX_SEARCHED_LINKS = 1 << 11;
-
-    /** Maximum time by which a ballot that was promised in advance may precede the id of an operation that uses it. */
-    static final long MAX_BALLOT_LAG_MILLIS = 50;
 
     private final HybridClock clock;
     private final Storage storage;
@@ -88,17 +83,7 @@ public final class CasAcceptor implements PaxosPromises {
 
     private final ProposalHistory proposalHistory = new ProposalHistory();
 
-    /** Maps each operation id to the version of the first cell proposed with it; oldest entry first. */
-    private final Map<OperationKey, Version> cellsByOperation = new LinkedHashMap<>();
-
     private final LargeResults largeResults = new LargeResults();
-
-    /** Holds only a hash of the key, because each request has its own copy of up to 64 KiB. */
-    private record OperationKey(long keyHash, Version operation) {
-        OperationKey(Key key, Version operation) {
-            this(KeyHash.of(key), operation);
-        }
-    }
 
     /** The promised ballot of one key. */
     private static final class Promise {
@@ -396,7 +381,6 @@ public final class CasAcceptor implements PaxosPromises {
         for (ProposalRecord link : links) {
             proposalHistory.add(
                     key, largeResults.extract(key, link), link.version().equals(accepted));
-            link.operations().forEach(done -> recordOperation(new OperationKey(key, done.name()), link.version()));
         }
     }
 
@@ -430,35 +414,53 @@ public final class CasAcceptor implements PaxosPromises {
         return List.copyOf(known.values());
     }
 
-    private void recordOperation(OperationKey operation, Version cell) {
-        Version first = cellsByOperation.remove(operation);
-        cellsByOperation.put(operation, first == null ? cell : first);
-        if (cellsByOperation.size() > MAX_OPERATION_IDS) {
-            Iterator<OperationKey> oldest = cellsByOperation.keySet().iterator();
-            oldest.next();
-            oldest.remove();
-        }
-    }
-
     /** Returns whether a ballot was promised as part of an accept request, without a check for duplicate operations. */
     boolean isPromisedAhead(Key key, Version ballot) {
         Promise promise = promises.get(key);
         return promise != null && promise.isPromisedAhead && promise.ballot.equals(ballot);
     }
 
-    /** Returns whether a proposal contains an operation that an earlier proposal contained. */
+    /**
+     * Returns whether a proposal contains an operation that another known proposal contains. Only the coordinators of
+     * release 0.2.0 rely on this, because they do not search the ancestry before they skip the prepare phase.
+     */
     boolean repeatsOperation(Key key, ProposalRecord link) {
-        for (PeerReply.AppliedOperation done : link.operations()) {
-            Version cell = cellsByOperation.get(new OperationKey(key, done.name()));
-            if (cell != null && !cell.equals(link.version())) {
-                return true;
+        List<Version> ids = Lists.transform(link.operations(), PeerReply.AppliedOperation::name);
+        return !ids.isEmpty()
+                && Iterables.any(
+                        proposalsFor(key, ids).values(),
+                        other -> !other.version().equals(link.version())
+                                && Iterables.any(ids, id -> OperationIds.find(id, other) != null));
+    }
+
+    /** Returns the known proposals of a key that can include any of these operations. */
+    private Map<Version, ProposalRecord> proposalsFor(Key key, List<Version> ids) {
+        return proposalHistory.since(key, OperationIds.lowestBallot(Collections.min(ids)), MAX_SEARCHED_LINKS);
+    }
+
+    /** Returns whether the known ancestry of a cell proves that it includes none of these operations. */
+    boolean includesNone(Key key, Version cell, List<Version> ids) {
+        Version lowest = Collections.min(ids);
+        Map<Version, ProposalRecord> known = OperationIds.canInclude(lowest, cell) ? proposalsFor(key, ids) : Map.of();
+        Version at = cell;
+        while (at != null && OperationIds.canInclude(lowest, at)) {
+            ProposalRecord link = known.get(at);
+            if (link == null) {
+                return false;
             }
+            for (PeerReply.AppliedOperation applied : link.operations()) {
+                if (!lowest.isAfter(applied.name())
+                        && Iterables.any(ids, id -> OperationIds.isCompletedBy(id, applied.name()))) {
+                    return false;
+                }
+            }
+            at = link.basis();
         }
-        return false;
+        return true;
     }
 
     /**
-     * Searches the ancestry of a cell for the given operations.
+     * Searches the ancestry of a cell for the given operations. The version of a proposal can be searched for too.
      *
      * @param done receives the operations that the cell includes
      * @param forgotten receives the ids of the operations for which the known ancestry is too short to decide
@@ -469,24 +471,41 @@ public final class CasAcceptor implements PaxosPromises {
             List<IdempotencyKey> operations,
             List<PeerReply.AppliedOperation> done,
             List<Version> forgotten) {
+        if (operations.isEmpty()) {
+            return;
+        }
+        Map<Version, ProposalRecord> known = proposalsFor(key, Lists.transform(operations, IdempotencyKey::version));
         for (IdempotencyKey operation : operations) {
-            // A first attempt with an unknown id needs no search.
-            if (operation.isRetry() || cellsByOperation.containsKey(new OperationKey(key, operation.version()))) {
-                findOperations(key, cell, operation, done, forgotten);
+            Version id = operation.version();
+            // A client of release 0.2.0 cannot take a higher id, so its first attempt must not fail on a missing link.
+            if (operation.isRetry() || Iterables.any(known.values(), link -> OperationIds.find(id, link) != null)) {
+                findOperation(key, cell, id, known, done, forgotten);
             }
         }
     }
 
-    /** Returns whether a ballot is recent enough for its cell to include the operation with this id. */
-    public static boolean canInclude(Version operationId, Version ballot) {
-        return ballot.timestamp() >= lowestBallot(operationId);
-    }
-
-    /** Returns the lowest timestamp of a ballot under which the operation with this id can be applied. */
-    static long lowestBallot(Version operationId) {
-        return Version.before(Math.max(1, operationId.wallMillis() - MAX_BALLOT_LAG_MILLIS))
-                        .timestamp()
-                + 1;
+    private void findOperation(
+            Key key,
+            Version cell,
+            Version id,
+            Map<Version, ProposalRecord> known,
+            List<PeerReply.AppliedOperation> done,
+            List<Version> forgotten) {
+        Version at = cell;
+        while (at != null && OperationIds.canInclude(id, at)) {
+            ProposalRecord link = known.get(at);
+            if (link == null) {
+                forgotten.add(id);
+                return;
+            }
+            PeerReply.AppliedOperation applied =
+                    at.equals(id) ? new PeerReply.AppliedOperation(id, false, null) : OperationIds.find(id, link);
+            if (applied != null) {
+                done.add(largeResults.restore(key, at, applied));
+                return;
+            }
+            at = link.basis();
+        }
     }
 
     /**
@@ -496,32 +515,6 @@ public final class CasAcceptor implements PaxosPromises {
     List<ProposalRecord> linksSince(Key key, long timestamp) {
         return List.copyOf(
                 proposalHistory.since(key, timestamp, MAX_SEARCHED_LINKS).values());
-    }
-
-    private void findOperations(
-            Key key,
-            Version cell,
-            IdempotencyKey operation,
-            List<PeerReply.AppliedOperation> done,
-            List<Version> forgotten) {
-        Version operationId = operation.version();
-        Map<Version, ProposalRecord> ancestry =
-                proposalHistory.since(key, lowestBallot(operationId), MAX_SEARCHED_LINKS);
-        Version at = cell;
-        while (at != null && canInclude(operationId, at)) {
-            ProposalRecord known = ancestry.get(at);
-            if (known == null) {
-                forgotten.add(operationId);
-                return;
-            }
-            for (PeerReply.AppliedOperation applied : known.operations()) {
-                if (applied.name().equals(operationId)) {
-                    done.add(largeResults.restore(key, at, applied));
-                    return;
-                }
-            }
-            at = known.basis();
-        }
     }
 
     boolean hasPromise(Key key) {

@@ -1,5 +1,6 @@
 package io.murmur.quorum.replica;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.ProposalRecord;
@@ -93,9 +94,12 @@ final class KeyHistory {
             List<Version> operations, Version ballot, PeerReply.@Nullable AcknowledgedCells acknowledged) {
         List<PeerReply.NotApplied> notApplied = new ArrayList<>();
         for (Version operationId : operations) {
-            Version firstUntraced = untraced.ceiling(lowestVersion(CasAcceptor.lowestBallot(operationId)));
-            notApplied.add(new PeerReply.NotApplied(
-                    operationId, lower(lower(ballot, firstResults.get(operationId)), firstUntraced)));
+            Version firstUntraced = untraced.ceiling(lowestVersion(OperationIds.lowestBallot(operationId)));
+            // An attempt of a write at LOCAL_QUORUM was a plain write if the cluster had another region at that time.
+            if (!Iterables.any(plainWrites, write -> write.timestamp() == operationId.timestamp())) {
+                notApplied.add(new PeerReply.NotApplied(
+                        operationId, lower(lower(ballot, firstResults.get(operationId)), firstUntraced)));
+            }
         }
         return new PeerReply.History(lastPlainWrite, notApplied, acknowledged);
     }

@@ -36,11 +36,6 @@ final class PromiseBound {
         return true;
     }
 
-    /** Returns whether a higher bound is being written. On a slow node, that takes longer than the lead. */
-    boolean isRising() {
-        return requestedTimestamp > durableTimestamp;
-    }
-
     /** Checks that a promise of this ballot would survive a restart. */
     void checkCovers(Version ballot) {
         Invariants.check(

@@ -26,6 +26,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.Failure;
@@ -259,8 +260,8 @@ public final class Replica {
                                 digest(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp))));
             case PeerRequest.Prepare prepare -> prepare(prepare, epoch, hasCaughtUp, reply);
             case PeerRequest.Accept accept
-            when accept.basis() != null -> acceptConditionally(from, accept, epoch, reply);
-            case PeerRequest.Accept accept -> accept(accept, epoch, arrivedNanos, reply);
+            when accept.basis() != null -> acceptConditionally(from, accept, epoch, cache, arrivedNanos, reply);
+            case PeerRequest.Accept accept -> accept(accept, epoch, cache, arrivedNanos, reply);
         }
     }
 
@@ -410,14 +411,14 @@ public final class Replica {
         }
         List<Version> retried = new ArrayList<>();
         for (IdempotencyKey operation : prepare.operations()) {
-            if (operation.isRetry() && CasAcceptor.lowestBallot(operation.version()) > forgotten) {
+            if (operation.isRetry() && OperationIds.lowestBallot(operation.version()) > forgotten) {
                 retried.add(operation.version());
             }
         }
         if (retried.isEmpty()) {
             return acknowledged == null ? PeerReply.History.NONE : new PeerReply.History(null, List.of(), acknowledged);
         }
-        long sinceTimestamp = CasAcceptor.lowestBallot(Collections.min(retried));
+        long sinceTimestamp = OperationIds.lowestBallot(Collections.min(retried));
         RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, rangeTombstoneOf(key), sinceTimestamp);
         KeyHistory history = new KeyHistory(
                 held == null ? null : held.version(), arrivals, acceptor.linksSince(key, sinceTimestamp));
@@ -460,15 +461,38 @@ public final class Replica {
         return acceptor.hasPromise(key);
     }
 
+    /** See {@link Storage#highestVersion}. */
+    public @Nullable Version highestVersion(Key key) {
+        return locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key) ? null : storage.highestVersion(key);
+    }
+
+    /** Waits for the pending writes of a key, reads it into the row cache, and then runs a task, even after an error. */
+    public void load(Key key, Runnable task) {
+        read(key, false, outcome -> task.run());
+    }
+
+    /** Returns whether the ancestry that this replica knows proves that a cell includes none of these operations. */
+    public boolean includesNone(Key key, @Nullable Cell cell, List<Version> operationIds) {
+        return cell == null || operationIds.isEmpty() || acceptor.includesNone(key, cell.version(), operationIds);
+    }
+
     /**
-     * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} in the same
-     * task. Returns false if the key is locked, the shard has been idle, or the promise is preempted or for a duplicate
-     * operation. The proposal must not be sent until {@link #whenPromiseIsDurable}.
+     * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} or
+     * {@link #highestVersion} in the same task. Returns false if the key is locked or the ballot is preempted. The proposal
+     * must not be sent until {@link #whenPromiseIsDurable}.
      */
     public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
-        return !locks.isLocked(key)
-                && (promiseBound.covers(proposal.version()) || promiseBound.isRising())
-                && promise(key, proposal, requestId) == null;
+        if (locks.isLocked(key) || promise(key, proposal, requestId) != null) {
+            return false;
+        }
+        // Once any peer stores the cell, a majority knows its link.
+        acceptor.link(key, List.of(proposal), null);
+        return true;
+    }
+
+    /** Returns whether a promise of this ballot is already durable. */
+    public boolean isPromiseDurable(Version ballot) {
+        return promiseBound.covers(ballot);
     }
 
     /** Runs a task when a promise of this ballot is durable, which is usually immediately. Skips it on a disk error. */
@@ -484,15 +508,31 @@ public final class Replica {
     private @Nullable Version promise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
         acceptor.recordArrival(key, proposal.version());
         Version conflicting = acceptor.prepare(key, proposal.version(), requestId);
-        return conflicting == null && acceptor.repeatsOperation(key, proposal) ? proposal.version() : conflicting;
+        return conflicting == null && repeatsOperation(key, proposal) ? proposal.version() : conflicting;
+    }
+
+    private boolean repeatsOperation(Key key, PeerReply.ProposalRecord proposal) {
+        return ring.current().version() < ClusterVersion.V6 && acceptor.repeatsOperation(key, proposal);
     }
 
     /** Runs both Paxos phases for a proposal whose sender forms a majority with this replica (decision 0058). */
-    private void acceptConditionally(NodeId from, PeerRequest.Accept accept, long epoch, Consumer<PeerReply> reply) {
+    private void acceptConditionally(
+            NodeId from,
+            PeerRequest.Accept accept,
+            long epoch,
+            CacheSettings cache,
+            long arrivedNanos,
+            Consumer<PeerReply> reply) {
         hybridClock.observe(accept.cell().version());
         Version conflicting = promise(accept.key(), accept.links().getFirst(), accept.id());
         if (conflicting != null) {
             rejectProposal(accept, epoch, conflicting, reply);
+            return;
+        }
+        Version highest = accept.isBlind() ? storage.highestVersion(accept.key()) : null;
+        if (highest != null
+                && !highest.isAfter(Objects.requireNonNull(accept.basis()).version())) {
+            accept(accept, epoch, cache, arrivedNanos, reply);
             return;
         }
         storage.read(accept.key(), outcome -> {
@@ -516,7 +556,10 @@ public final class Replica {
     /** Returns the version with which to reject a conditional proposal after reading the key, or null to continue. */
     private @Nullable Version checkCondition(PeerRequest.Accept accept, @Nullable Cell held) {
         Digest basis = Objects.requireNonNull(accept.basis());
-        if (held != null && !basis.version().isAfter(held.version()) && !basis.equals(Digest.of(held))) {
+        if (held != null
+                && (accept.isBlind()
+                        ? held.version().isAfter(basis.version())
+                        : !basis.version().isAfter(held.version()) && !basis.equals(Digest.of(held)))) {
             // If the proposed cell is already stored, some replica has found the condition to be met.
             return Cell.compare(held, accept.cell()) == 0 ? null : held.version();
         }
@@ -543,7 +586,8 @@ public final class Replica {
         return reply instanceof TransactionReplies;
     }
 
-    private void accept(PeerRequest.Accept accept, long epoch, long arrivedNanos, Consumer<PeerReply> reply) {
+    private void accept(
+            PeerRequest.Accept accept, long epoch, CacheSettings cache, long arrivedNanos, Consumer<PeerReply> reply) {
         Key key = accept.key();
         Version version = accept.cell().version();
         Version highest = highestBallot(accept);
@@ -551,10 +595,9 @@ public final class Replica {
         acceptor.recordArrival(key, highest);
         Version conflicting = acceptor.preemptingFence(key, accept.cell());
         if (conflicting == null) {
-            conflicting =
-                    acceptor.repeatsOperation(key, accept.links().getFirst()) && acceptor.isPromisedAhead(key, version)
-                            ? version
-                            : acceptor.accept(key, version, accept.next(), accept.id());
+            conflicting = repeatsOperation(key, accept.links().getFirst()) && acceptor.isPromisedAhead(key, version)
+                    ? version
+                    : acceptor.accept(key, version, accept.next(), accept.id());
         }
         if (conflicting != null) {
             rejectProposal(accept, epoch, conflicting, reply);
@@ -564,7 +607,11 @@ public final class Replica {
                 new PendingAccept(accept, epoch, arrivedNanos, acceptor.wasAccepted(key, version), reply);
         acceptor.link(key, accept.links(), version);
         promiseBound.whenCovered(highest, acceptance::promised);
-        storage.write(key, accept.cell(), Durability.FSYNC, recentWrites.track(key, version, acceptance::written));
+        storage.write(
+                key,
+                accept.cell(),
+                accept.isBlind() ? cache.durability() : Durability.FSYNC,
+                recentWrites.track(key, version, acceptance::written));
     }
 
     /** Retries all parked requests after a ring change or the end of a pause. A request may be parked again. */

@@ -47,7 +47,7 @@ public final class WriteAcknowledgements implements Consumer<PeerReply> {
             Consumer<Message.Reply> send) {
         WriteAcknowledgements replies = new WriteAcknowledgements(environment, request, send);
         long arrivedNanos = environment.clock().monotonicNanos();
-        for (PeerRequest.Write write : request.writes()) {
+        for (PeerRequest.Store write : request.writes()) {
             replica.handle(from, write, arrivedNanos, replies);
         }
     }
@@ -55,7 +55,8 @@ public final class WriteAcknowledgements implements Consumer<PeerReply> {
     @Override
     public void accept(PeerReply reply) {
         Invariants.checkNotNegative(--outstanding, "unanswered writes in a batch");
-        if (reply instanceof PeerReply.WriteReply written && written.superseding() == null) {
+        if (reply instanceof PeerReply.Accepted
+                || (reply instanceof PeerReply.WriteReply written && written.superseding() == null)) {
             stored |= 1L << PeerCalls.partOf(reply.id());
         } else {
             send.accept(reply);

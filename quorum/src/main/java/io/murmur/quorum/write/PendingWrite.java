@@ -203,7 +203,7 @@ final class PendingWrite implements PendingOperation {
     }
 
     /**
-     * Continues a write that a {@link WriteBatch} has already sent to all replicas.
+     * Continues a write that a batch has already sent to all replicas.
      *
      * @param holders the replicas that have acknowledged so far, which do not meet the level yet
      */

@@ -1,72 +1,45 @@
 package io.murmur.quorum.write;
 
 import io.murmur.cluster.Requester;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Counters;
-import io.murmur.model.Key;
-import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCall;
+import io.murmur.quorum.paxos.CasCoordinator;
+import io.murmur.quorum.replica.OperationIds;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a put or delete as an atomic operation that ignores the current value.
- *
- * @param defaultVersion the version to report if nothing was written, because a delete found no cell
- */
-record SerialWrite(Counters<QuorumCounter> counters, TraceRecorder trace, Requester requester, Version defaultVersion)
+/** Runs a put or delete as an atomic operation, and reports its outcome. */
+record SerialWrite(Counters<QuorumCounter> counters, TraceRecorder trace, Requester requester)
         implements CasCall.Callback<Boolean> {
 
-    /**
-     * Returns a function that writes the cell's value, or deletes the key for a tombstone. The cell's version is
-     * ignored.
-     */
-    static UpdateFunction<Boolean> of(Key key, Cell cell) {
-        // Client-side caches must be notified of an invalidated tag even if its record has been evicted.
-        return new BlindWrite(cell, TagRecord.isKey(key));
-    }
-
-    private record BlindWrite(Cell cell, boolean isAlwaysChange) implements UpdateFunction<Boolean> {
-
-        @Override
-        public boolean isDeletion() {
-            return cell instanceof Cell.Tombstone;
-        }
-
-        @Override
-        public boolean usesStoredForm() {
-            return true;
-        }
-
-        @Override
-        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
-            return switch (cell) {
-                case Cell.Live live -> new Update.Put<>(live.value(), live.expiresAtMillis(), true);
-                case Cell.Tombstone ignored -> new Update.Remove<>(true, isAlwaysChange);
-            };
-        }
-
-        @Override
-        public byte @Nullable [] encodeResult(Boolean result) {
-            return null;
-        }
-
-        @Override
-        public Boolean decodeResult(byte @Nullable [] encoded) {
-            return true;
-        }
+    /** Submits a write to the coordinator of atomic operations. */
+    static void start(CallContext context, CasCoordinator atomics, WriteCall call) {
+        IdempotencyKey origin = call.clientOrigin() == null ? null : OperationIds.ofWrite(call.clientOrigin());
+        Cell cell = call.content().of(origin == null ? context.hybridClock().stamp() : origin.version());
+        TraceRecorder trace = call.startTrace(context);
+        atomics.update(
+                trace,
+                call.plan(),
+                call.level(),
+                new BlindWrite(cell),
+                new SerialWrite(context.counters(), trace, call.requester()),
+                origin);
     }
 
     @Override
     public void onSuccess(Boolean result, @Nullable Version version, int holders, int required) {
         counters.increment(QuorumCounter.WRITES);
-        trace.end(new Written(version == null ? defaultVersion : version, holders, required, 0));
+        trace.end(new Written(Objects.requireNonNull(version), holders, required, 0));
     }
 
     @Override

@@ -7,9 +7,11 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -21,10 +23,11 @@ import io.murmur.protocol.Trace;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.call.TagEnvelope;
-import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.call.TraceRecorder.Caller;
+import io.murmur.quorum.call.WriteBatcher;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.paxos.BlindWrite;
 import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.Replica;
@@ -35,8 +38,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the puts, deletes and clears that one shard coordinates: in a {@link WriteBatch} where possible, as an atomic
- * operation at a serial level or to invalidate a tag, otherwise as a {@link PendingWrite}.
+ * Starts the puts, deletes and clears that one shard coordinates. A put or delete at a majority level is an atomic
+ * operation ({@link BlindWrite}, decision 0080). All others are plain writes: they are batched where possible, and
+ * otherwise run as a {@link PendingWrite}.
  */
 public final class WriteCoordinator {
 
@@ -47,16 +51,11 @@ public final class WriteCoordinator {
     private final long writeTimeoutNanos;
     private BiConsumer<Key, Written> clearListener = (key, written) -> {};
 
-    /**
-     * Creates the write coordinator of one shard.
-     *
-     * @param sendReads sends the open read batches, which a write must not overtake
-     */
-    public WriteCoordinator(CallContext context, Replica replica, CasCoordinator atomics, Runnable sendReads) {
+    public WriteCoordinator(CallContext context, Replica replica, CasCoordinator atomics, WriteBatcher batches) {
         this.context = context;
         this.replica = replica;
         this.atomics = atomics;
-        this.batches = new WriteBatcher(context, replica, sendReads);
+        this.batches = batches;
         this.writeTimeoutNanos = context.settings().writeTimeout().toNanos();
     }
 
@@ -257,24 +256,41 @@ public final class WriteCoordinator {
                 context.times().markRetryIfDelayed(clientOrigin),
                 requester,
                 caller);
-        if (level.isSerial() || (kind == Trace.Kind.DELETE && TagRecord.isKey(key))) {
-            Cell cell = content.of(call.origin(context.hybridClock()).version());
-            TraceRecorder trace = call.startTrace(context);
-            atomics.update(
-                    trace,
-                    plan,
-                    level,
-                    SerialWrite.of(key, cell),
-                    new SerialWrite(context.counters(), trace, requester, cell.version()),
-                    call.clientOrigin());
+        if (isAtomic(call, sloppy)) {
+            SerialWrite.start(context, atomics, call);
             return;
         }
         // This write is newer than any prepared ballot, so replicas would reject that ballot.
         atomics.dropPreparedBallot(key);
-        if (sloppy || context.needsTrace(request) || !batches.tryAdd(call)) {
+        if (sloppy
+                || context.needsTrace(request)
+                || level.equals(Consistency.ANY)
+                || RangeTombstone.isKey(key)
+                || !batches.canAdd(plan, level, call.bytes())) {
             batches.send();
             call.start(context, sloppy);
+        } else {
+            batches.add(
+                    new BatchedPlainWrite(context, call, call.origin(context.hybridClock()), call.startTrace(context)),
+                    call.bytes());
         }
+    }
+
+    /**
+     * Returns whether a write runs through Paxos. The pages in a system cache need not, because they are immutable. All
+     * attempts of a write must agree, so a client that retries decides whether cluster version 6 applies.
+     */
+    private static boolean isAtomic(WriteCall call, boolean isSloppy) {
+        Key key = call.key();
+        if (call.level().isSerial() || (call.kind() == Trace.Kind.DELETE && TagRecord.isKey(key))) {
+            return true;
+        }
+        IdempotencyKey origin = call.clientOrigin();
+        return call.plan().isLinearizable(call.level())
+                && !isSloppy
+                && !RangeTombstone.isKey(key)
+                && !SystemCache.is(key.cache())
+                && (origin == null ? call.plan().ring().version() >= ClusterVersion.V6 : origin.hasClientId());
     }
 
     /** Sends a cell to the live replicas in {@code plan}, without waiting for replies, retrying or storing hints. */
@@ -290,20 +306,5 @@ public final class WriteCoordinator {
                 environment.network().send(plan.node(index), write);
             }
         }
-    }
-
-    /** Sends the open read and write batches now. */
-    public void sendBatches() {
-        batches.send();
-    }
-
-    /** Sends the open write batch if it contains {@code key}. */
-    public void sendBeforeReading(Key key) {
-        batches.sendBeforeReading(key);
-    }
-
-    /** Dissolves all batches: each write continues individually, with its own trace. */
-    public void detachBatchedWrites() {
-        batches.detachAll();
     }
 }

@@ -662,7 +662,7 @@ class IdempotentRetryTest {
     @Test
     void onlyRecentPlainWriteCanHideOperation() {
         Version operationId = version(NOW, SECOND);
-        long oldest = NOW - CasAcceptor.MAX_BALLOT_LAG_MILLIS;
+        long oldest = NOW - OperationIds.MAX_BALLOT_LAG_MILLIS;
 
         write(cell(version(oldest - 1, THIRD)), null);
         assertThat(forgotten(operationId)).isEmpty();

@@ -6,6 +6,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
+import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -83,6 +84,11 @@ final class ArrivalOrderCheck implements Storage {
         if (all != null && all.remove(write) && all.isEmpty()) {
             inFlightWrites.remove(write.key);
         }
+    }
+
+    @Override
+    public @Nullable Version highestVersion(Key key) {
+        return storage.highestVersion(key);
     }
 
     @Override

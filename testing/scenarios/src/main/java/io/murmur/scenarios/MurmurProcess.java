@@ -876,9 +876,13 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private void serve(NodeId from, StoreWrites batch) {
-        List<PeerRequest.Write> writes = new ArrayList<>();
-        for (PeerRequest.Write write : batch.writes()) {
-            writes.add((PeerRequest.Write) admit(from, write));
+        List<PeerRequest.Store> writes = new ArrayList<>();
+        for (PeerRequest.Store write : batch.writes()) {
+            if (profile == SimulationProfile.YOUNG_MARKS && write instanceof PeerRequest.Accept) {
+                receive(from, write);
+            } else if (!mutant.intercepts(write, engine.store().shard(0))) {
+                writes.add((PeerRequest.Store) admit(from, write));
+            }
         }
         engine.receive(from, new StoreWrites(batch.id(), batch.epoch(), batch.deadlineNanos(), writes));
     }

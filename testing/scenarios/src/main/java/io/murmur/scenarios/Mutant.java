@@ -3107,8 +3107,10 @@ enum Mutant {
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
             return environment.withNetwork((to, message) -> {
                 if (message instanceof StoreWrites batch) {
-                    for (PeerRequest.Write write : batch.writes()) {
-                        if (write.origin() != null && !write.origin().isRetry()) {
+                    for (PeerRequest.Store store : batch.writes()) {
+                        if (store instanceof PeerRequest.Write write
+                                && write.origin() != null
+                                && !write.origin().isRetry()) {
                             PeerReply superseded = new PeerReply.WriteReply(
                                     write.id(), write.epoch(), write.cell().version());
                             environment.shard().execute(() -> process.receive(to, superseded));

@@ -9,6 +9,8 @@ public sealed interface PeerMessage extends Message
                 PeerReply,
                 StoreWrites,
                 WritesStored,
+                ForwardedOperation,
+                ForwardedResult,
                 CompareDigests,
                 DigestsCompared,
                 TransactionMessage,

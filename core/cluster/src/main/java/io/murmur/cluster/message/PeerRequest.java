@@ -23,6 +23,11 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         return List.of(key());
     }
 
+    /** A request to store a cell, which can be part of a {@link StoreWrites} batch. */
+    sealed interface Store extends PeerRequest {
+        Cell cell();
+    }
+
     /**
      * Writes a cell and replies when it is durable. Used for puts, deletes and read repair.
      *
@@ -35,7 +40,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             long deadlineNanos,
             Key key,
             Cell cell,
-            @Nullable IdempotencyKey origin) implements PeerRequest {
+            @Nullable IdempotencyKey origin) implements Store {
 
         /** Creates a write that copies a cell from another replica. */
         public Write(long id, long epoch, long deadlineNanos, Key key, Cell cell) {
@@ -134,6 +139,8 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * @param basis null if a majority has promised the ballot. Otherwise only the sender has, and this is the digest of
      *     its cell, or {@link Digest#ABSENT}. The request is then <i>conditional</i>: the replica first promises the
      *     ballot, and accepts only if it has no newer cell.
+     * @param isBlind whether the proposal has only puts and deletes. The replica then uses the durability of the cache,
+     *     and compares only the version of the basis, which may be an upper bound.
      */
     record Accept(
             long id,
@@ -143,8 +150,21 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             Cell cell,
             List<PeerReply.ProposalRecord> links,
             @Nullable Version next,
-            @Nullable Digest basis)
-            implements PeerRequest {
+            @Nullable Digest basis,
+            boolean isBlind)
+            implements Store {
+        /** Creates a request whose cell may depend on the previous value. */
+        public Accept(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                Key key,
+                Cell cell,
+                List<PeerReply.ProposalRecord> links,
+                @Nullable Version next,
+                @Nullable Digest basis) {
+            this(id, epoch, deadlineNanos, key, cell, links, next, basis, false);
+        }
 
         /** Creates a request whose ballot a majority has promised. */
         public Accept(
@@ -160,7 +180,12 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
 
         /** Returns this request without its condition. */
         public Accept unconditional() {
-            return new Accept(id, epoch, deadlineNanos, key, cell, links, next);
+            return new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return isBlind ? ClusterVersion.V6 : ClusterVersion.V5;
         }
     }
 }

@@ -6,7 +6,7 @@ import io.murmur.protocol.Message;
 import java.util.List;
 
 /**
- * A batch of {@link PeerRequest.Write} requests. Writes that the replica stores without conflict are acknowledged in
+ * A batch of plain writes and Paxos proposals. Writes that the replica stores without conflict are acknowledged in
  * one or more {@link WritesStored} replies. The others get individual replies.
  *
  * @param epoch the epoch of the sender's ring
@@ -14,12 +14,12 @@ import java.util.List;
  * @param writes at most {@link PeerCalls#MAX_PARTS} writes, with {@linkplain PeerCalls#partId part ids} derived from
  *     {@code id}
  */
-public record StoreWrites(long id, long epoch, long deadlineNanos, List<PeerRequest.Write> writes)
+public record StoreWrites(long id, long epoch, long deadlineNanos, List<PeerRequest.Store> writes)
         implements PeerMessage, Message.Request {
 
     @Override
     public List<Key> orderingKeys() {
-        return writes.stream().map(PeerRequest.Write::key).toList();
+        return writes.stream().map(PeerRequest::key).toList();
     }
 
     @Override

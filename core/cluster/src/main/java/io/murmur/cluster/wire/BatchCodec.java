@@ -49,7 +49,7 @@ final class BatchCodec {
         HeaderCodec now = header.now();
         now.writeRequest(out, STORE, request);
         out.writeCount(request.writes().size(), PeerCalls.MAX_PARTS);
-        for (PeerRequest.Write write : request.writes()) {
+        for (PeerRequest.Store write : request.writes()) {
             PeerCodec.write(out, write, now);
         }
     }
@@ -80,7 +80,7 @@ final class BatchCodec {
                 id,
                 epoch,
                 now.readDeadline(in),
-                FieldCodec.readList(in, PeerCalls.MAX_PARTS, from -> PeerCodec.readWrite(from, now)));
+                FieldCodec.readList(in, PeerCalls.MAX_PARTS, from -> PeerCodec.readStore(from, now)));
     }
 
     private static CompareDigests.Read readOne(WireReader in) {

@@ -4,6 +4,7 @@ import io.murmur.cluster.message.CellId;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
@@ -27,6 +28,7 @@ final class PeerCodec {
     private static final int PREPARE = 34;
     private static final int ACCEPT = 35;
     private static final int CONDITIONAL_ACCEPT = 39;
+    private static final int BLIND_ACCEPT = 99;
     private static final int WRITTEN = 40;
     private static final int READ_REPLY = 41;
     private static final int DIGEST_REPLY = 42;
@@ -36,6 +38,10 @@ final class PeerCodec {
     private static final int ACCEPTED = 46;
     private static final int BALLOT_REJECTED = 47;
     private static final int DUPLICATE_WRITE = 48;
+
+    // The flags of a blind proposal.
+    private static final int IS_CONDITIONAL = 1;
+    private static final int HAS_IMPLIED_LINK = 2;
 
     // The flags of a promise.
     private static final int IS_SETTLED = 1;
@@ -48,7 +54,7 @@ final class PeerCodec {
     private PeerCodec() {}
 
     static boolean isRequest(int type) {
-        return (type >= PREPARE_WITH_PRIORITY && type <= ACCEPT) || type == CONDITIONAL_ACCEPT;
+        return (type >= PREPARE_WITH_PRIORITY && type <= ACCEPT) || type == CONDITIONAL_ACCEPT || type == BLIND_ACCEPT;
     }
 
     static boolean isReply(int type) {
@@ -86,6 +92,8 @@ final class PeerCodec {
             if (m.priority() != null) {
                 CellCodec.writeVersion(out, m.priority());
             }
+        } else if (request instanceof PeerRequest.Accept m && m.isBlind()) {
+            writeBlindAccept(out, m, header);
         } else if (request instanceof PeerRequest.Accept m) {
             header.writeRequest(out, m.basis() == null ? ACCEPT : CONDITIONAL_ACCEPT, m);
             CellCodec.writeKey(out, m.key());
@@ -165,6 +173,7 @@ final class PeerCodec {
                         FieldCodec.readOptionalVersion(in),
                         FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, header::readOperation),
                         type == PREPARE ? null : CellCodec.readVersion(in));
+            case BLIND_ACCEPT -> readBlindAccept(id, epoch, deadline, in);
             case ACCEPT, CONDITIONAL_ACCEPT ->
                 new PeerRequest.Accept(
                         id,
@@ -179,13 +188,52 @@ final class PeerCodec {
         };
     }
 
-    /** Reads a write request, including its type byte. Any other type is malformed. */
-    static PeerRequest.Write readWrite(WireReader in, HeaderCodec header) {
+    /** Reads one request of a batch, including its type byte. */
+    static PeerRequest.Store readStore(WireReader in, HeaderCodec header) {
         int type = in.readByte();
-        if (type != WRITE) {
-            throw new MalformedException("expected a write, but found message type " + type);
+        if (readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in, header)
+                instanceof PeerRequest.Store store) {
+            return store;
         }
-        return readWrite(in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
+        throw new MalformedException("expected a write, but found message type " + type);
+    }
+
+    /** Writes a blind proposal. Its only link usually leads from the cell to the basis, whose versions are not repeated. */
+    private static void writeBlindAccept(WireWriter out, PeerRequest.Accept accept, HeaderCodec header) {
+        Digest basis = accept.basis();
+        List<PeerReply.ProposalRecord> links = accept.links();
+        boolean hasImpliedLink = basis != null
+                && links.size() == 1
+                && links.get(0).version().equals(accept.cell().version())
+                && basis.version().equals(links.get(0).basis());
+        header.writeRequest(out, BLIND_ACCEPT, accept);
+        CellCodec.writeKey(out, accept.key());
+        CellCodec.writeCell(out, accept.cell());
+        out.writeByte((basis == null ? 0 : IS_CONDITIONAL) | (hasImpliedLink ? HAS_IMPLIED_LINK : 0));
+        if (basis != null) {
+            CellCodec.writeDigest(out, basis);
+        }
+        if (hasImpliedLink) {
+            writeOperations(out, links.get(0).operations());
+        } else {
+            writeLinks(out, links);
+        }
+        FieldCodec.writeOptionalVersion(out, accept.next());
+    }
+
+    private static PeerRequest.Accept readBlindAccept(long id, long epoch, long deadline, WireReader in) {
+        Key key = CellCodec.readKey(in);
+        Cell cell = CellCodec.readCell(in);
+        int flags = in.readByte();
+        if (flags != 0 && (flags & ~HAS_IMPLIED_LINK) != IS_CONDITIONAL) {
+            throw new MalformedException("unknown flags in a proposal: " + flags);
+        }
+        Digest basis = flags == 0 ? null : CellCodec.readDigest(in);
+        List<PeerReply.ProposalRecord> links = basis != null && (flags & HAS_IMPLIED_LINK) != 0
+                ? List.of(new PeerReply.ProposalRecord(cell.version(), basis.version(), readOperations(in)))
+                : readLinks(in);
+        return new PeerRequest.Accept(
+                id, epoch, deadline, key, cell, links, FieldCodec.readOptionalVersion(in), basis, true);
     }
 
     private static PeerRequest.Write readWrite(long id, long epoch, long deadline, WireReader in, HeaderCodec header) {
@@ -224,7 +272,7 @@ final class PeerCodec {
                 cell,
                 (flags & IS_SETTLED) != 0,
                 readLinks(in),
-                FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation),
+                readOperations(in),
                 FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
                 readHistory(in, (flags & HAS_ACKNOWLEDGED_CELLS) != 0));
     }
@@ -301,6 +349,10 @@ final class PeerCodec {
         }
     }
 
+    private static List<PeerReply.AppliedOperation> readOperations(WireReader in) {
+        return FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation);
+    }
+
     private static PeerReply.AppliedOperation readAppliedOperation(WireReader in) {
         return new PeerReply.AppliedOperation(
                 CellCodec.readVersion(in),
@@ -313,8 +365,6 @@ final class PeerCodec {
                 in,
                 PeerReply.MAX_LINKS,
                 from -> new PeerReply.ProposalRecord(
-                        CellCodec.readVersion(from),
-                        FieldCodec.readOptionalVersion(from),
-                        FieldCodec.readList(from, PeerRequest.MAX_OPERATIONS, PeerCodec::readAppliedOperation)));
+                        CellCodec.readVersion(from), FieldCodec.readOptionalVersion(from), readOperations(from)));
     }
 }

@@ -3,6 +3,8 @@ package io.murmur.cluster.wire;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.ForwardedOperation;
+import io.murmur.cluster.message.ForwardedResult;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerMessage;
@@ -50,6 +52,10 @@ public final class PeerMessageCodec extends MessageCodec {
             BatchCodec.write(out, m, header);
         } else if (message instanceof DigestsCompared m) {
             BatchCodec.write(out, m);
+        } else if (message instanceof ForwardedOperation m) {
+            ForwardingCodec.write(out, m, header);
+        } else if (message instanceof ForwardedResult m) {
+            ForwardingCodec.write(out, m);
         } else if (message instanceof TransactionMessage m) {
             TransactionCodec.write(out, m, header);
         } else if (message instanceof RingMessage m) {
@@ -87,6 +93,9 @@ public final class PeerMessageCodec extends MessageCodec {
         }
         if (BatchCodec.isType(type)) {
             return BatchCodec.read(type, in, header);
+        }
+        if (ForwardingCodec.isType(type)) {
+            return ForwardingCodec.read(type, in, header);
         }
         if (TransactionCodec.isType(type)) {
             return TransactionCodec.read(type, in, header);

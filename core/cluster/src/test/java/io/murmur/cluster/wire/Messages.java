@@ -13,6 +13,8 @@ import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.ExternalAddress;
+import io.murmur.cluster.message.ForwardedOperation;
+import io.murmur.cluster.message.ForwardedResult;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerReply;
@@ -501,7 +503,8 @@ final class Messages {
                                 links(),
                                 versions().injectNull(0.5),
                                 cells().map(Digest::of).injectNull(0.5))
-                        .as(PeerRequest.Accept::new));
+                        .as(PeerRequest.Accept::new)
+                        .flatMap(Messages::withBlindVariants));
         kinds.put(
                 PeerReply.Promised.class,
                 Combinators.combine(
@@ -537,8 +540,21 @@ final class Messages {
         kinds.put(
                 PeerReply.Refused.class,
                 Combinators.combine(longs(), longs(), failures()).as(PeerReply.Refused::new));
-        Arbitrary<PeerRequest.Write> batched =
-                Objects.requireNonNull(kinds.get(PeerRequest.Write.class)).map(PeerRequest.Write.class::cast);
+        Arbitrary<PeerRequest.Store> batched = Arbitraries.of(PeerRequest.Write.class, PeerRequest.Accept.class)
+                .flatMap(kind -> Objects.requireNonNull(kinds.get(kind)).map(PeerRequest.Store.class::cast));
+        kinds.put(
+                ForwardedOperation.class,
+                Combinators.combine(longs(), longs(), deadlines(), keys(), cells().injectNull(0.3), origins())
+                        .as(ForwardedOperation::new));
+        kinds.put(
+                ForwardedResult.class,
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                versions().injectNull(0.3),
+                                cells().injectNull(0.3),
+                                Arbitraries.integers().between(0, Ring.MAX_OWNERS))
+                        .as(ForwardedResult::new));
         kinds.put(
                 StoreWrites.class,
                 Combinators.combine(
@@ -563,6 +579,27 @@ final class Messages {
         ringMessages(kinds);
         syncMessages(kinds);
         return kinds;
+    }
+
+    /** Generates a proposal, its blind form, and a blind form with the link that the codec abbreviates. */
+    private static Arbitrary<PeerRequest.Accept> withBlindVariants(PeerRequest.Accept it) {
+        Version basis = it.basis() == null ? null : it.basis().version();
+        Arbitrary<List<PeerReply.ProposalRecord>> implied = appliedOperations()
+                .map(operations ->
+                        List.of(new PeerReply.ProposalRecord(it.cell().version(), basis, operations)));
+        return Arbitraries.oneOf(
+                Arbitraries.just(it),
+                Arbitraries.oneOf(implied, Arbitraries.just(it.links()))
+                        .map(links -> new PeerRequest.Accept(
+                                it.id(),
+                                it.epoch(),
+                                it.deadlineNanos(),
+                                it.key(),
+                                it.cell(),
+                                links,
+                                it.next(),
+                                it.basis(),
+                                true)));
     }
 
     /** Generates origins that are up to 30 minutes old. */

@@ -103,6 +103,12 @@ public final class RowCache {
         return records.cell(rows.record(row));
     }
 
+    /** Like {@link #get}, but does not count a use. */
+    public @Nullable Cell peek(Key key) {
+        int row = index.find(key);
+        return row == Slabs.NONE ? null : records.cell(rows.record(row));
+    }
+
     /** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */
     public void put(Key key, Cell cell) {
         int previous = index.find(key);

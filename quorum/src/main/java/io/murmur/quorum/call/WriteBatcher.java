@@ -1,11 +1,8 @@
-package io.murmur.quorum.write;
+package io.murmur.quorum.call;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.RangeTombstone;
-import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
-import io.murmur.quorum.replica.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the writes of one event-loop iteration into a {@link WriteBatch}. Sends the batch at the end of the
  * iteration, when it is full, or before a request that must not overtake it (decision 0025).
  */
-final class WriteBatcher {
+public final class WriteBatcher {
     /**
      * Maximum combined key and value size. For larger writes, a separate message costs little compared with copying
      * them.
@@ -21,34 +18,35 @@ final class WriteBatcher {
     static final int MAX_WRITE_BYTES = 8 << 10;
 
     private final CallContext context;
-    private final Replica replica;
+
     private final Runnable sendReads;
     private @Nullable WriteBatch open;
     private boolean isSendScheduled;
 
-    WriteBatcher(CallContext context, Replica replica, Runnable sendReads) {
+    /**
+     * Creates the batcher of one shard.
+     *
+     * @param sendReads sends the open read batches, which a write must not overtake
+     */
+    public WriteBatcher(CallContext context, Runnable sendReads) {
         this.context = context;
-        this.replica = replica;
+
         this.sendReads = sendReads;
     }
 
-    /**
-     * Tries to add a write to the open batch. Returns false for large writes, clears, level ANY and unavailable
-     * replicas.
-     */
-    boolean tryAdd(WriteCall call) {
-        ReplicaPlan plan = call.plan();
-        if (call.bytes() > MAX_WRITE_BYTES
-                || call.level().equals(Consistency.ANY)
-                || RangeTombstone.isKey(call.key())
-                || context.plans().alive(plan) != plan.all()
-                || !plan.rule(call.level()).isMetBy(plan.all(), plan)) {
-            return false;
-        }
+    /** Returns whether a write is small enough for a batch, and all its replicas are alive and meet its level. */
+    public boolean canAdd(ReplicaPlan plan, Consistency level, int bytes) {
+        return bytes <= MAX_WRITE_BYTES
+                && context.plans().alive(plan) == plan.all()
+                && plan.rule(level).isMetBy(plan.all(), plan);
+    }
+
+    /** Adds a write for which {@link #canAdd} holds to the open batch. */
+    public void add(BatchedWrite write, int bytes) {
         if (open == null) {
-            open = new WriteBatch(context, replica);
+            open = new WriteBatch(context);
         }
-        open.add(call);
+        open.add(write, bytes);
         if (open.isFull()) {
             send();
         } else if (!isSendScheduled) {
@@ -58,11 +56,10 @@ final class WriteBatcher {
                 send();
             });
         }
-        return true;
     }
 
     /** Sends the open batch if it contains a key that is about to be read. */
-    void sendBeforeReading(Key key) {
+    public void sendBeforeReading(Key key) {
         if (open != null && open.contains(key)) {
             send();
         }
@@ -72,7 +69,7 @@ final class WriteBatcher {
      * Sends the open read batches and then the open write batch. This order is safe: a read has already flushed earlier
      * writes of its key.
      */
-    void send() {
+    public void send() {
         WriteBatch due = open;
         open = null;
         sendReads.run();
@@ -82,7 +79,7 @@ final class WriteBatcher {
     }
 
     /** Detaches all batched writes, so that each continues with its own trace. */
-    void detachAll() {
+    public void detachAll() {
         if (open != null) {
             send();
         }

@@ -1,4 +1,4 @@
-package io.murmur.quorum.write;
+package io.murmur.quorum.call;
 
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerCalls;
@@ -9,17 +9,8 @@ import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.protocol.ClientReply.Written;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.quorum.call.BatchMasks;
-import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.call.LateAcknowledgements;
-import io.murmur.quorum.call.TraceRecorder;
-import io.murmur.quorum.common.QuorumCounter;
-import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
-import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.replica.WriteAcknowledgements;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends several writes in one message per replica (decision 0046). Normally all replicas acknowledge quickly, and each
- * write completes when its level is met, without its own timer or trace. Otherwise the write is detached and continues
- * as a {@link PendingWrite}, or in {@link LateAcknowledgements} if it has already completed. Sets of writes are bit
+ * write completes when its level is met, without its own timer. Otherwise the write is detached and continues
+ * individually, or in {@link LateAcknowledgements} if it has already completed. Sets of writes are bit
  * masks of their indexes in the batch.
  */
 final class WriteBatch implements PeerCalls.ReplyHandler {
@@ -43,7 +34,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     private static final int FULL_BYTES = 40 << 10;
 
     private final CallContext context;
-    private final Replica replica;
+
     private final long id;
     private final List<Write> writes = new ArrayList<>();
     private final List<Target> targets = new ArrayList<>();
@@ -55,27 +46,23 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     /** Writes that this batch has completed. */
     private long completed;
 
+    /** Conditional proposals that no peer has accepted yet, so that the local replica must not store them. */
+    private long unconfirmed;
+
     private long sentNanos;
+    private long deadlineNanos;
     private @Nullable Timer timer;
 
     private static final class Write {
-        final WriteCall call;
-        final IdempotencyKey origin;
-        final PeerRequest.Write request;
+        final BatchedWrite call;
+        final PeerRequest.Store request;
 
         /** The replicas that have acknowledged, as a bit mask of indexes in the write's plan. */
         int holders;
 
-        Write(long id, WriteCall call, IdempotencyKey origin) {
+        Write(long id, BatchedWrite call) {
             this.call = call;
-            this.origin = origin;
-            this.request = new PeerRequest.Write(
-                    id,
-                    call.plan().epoch(),
-                    call.deadlineNanos(),
-                    call.key(),
-                    call.content().of(origin.version()),
-                    origin);
+            this.request = call.request(id);
         }
     }
 
@@ -92,9 +79,9 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         }
     }
 
-    WriteBatch(CallContext context, Replica replica) {
+    WriteBatch(CallContext context) {
         this.context = context;
-        this.replica = replica;
+
         this.id = context.calls().nextId();
     }
 
@@ -104,20 +91,20 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
 
     boolean contains(Key key) {
         for (Write write : writes) {
-            if (write.call.key().equals(key)) {
+            if (write.request.key().equals(key)) {
                 return true;
             }
         }
         return false;
     }
 
-    void add(WriteCall call) {
+    void add(BatchedWrite call, int writeBytes) {
         long bit = 1L << writes.size();
-        Write write = new Write(PeerCalls.partId(id, writes.size()), call, call.origin(context.hybridClock()));
-        context.requestStarted();
+        Write write = new Write(PeerCalls.partId(id, writes.size()), call);
         writes.add(write);
         attached |= bit;
-        bytes += call.bytes();
+        unconfirmed |= write.request instanceof PeerRequest.Accept accept && accept.basis() != null ? bit : 0;
+        bytes += writeBytes;
         for (NodeId node : call.plan().owners()) {
             Target target = target(node);
             if (target == null) {
@@ -144,19 +131,17 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         long detachDelayNanos = MAX_NANOS;
         long longestNanos = 0;
         for (Write write : writes) {
-            long remainingNanos = write.call.mayStart(context, now) ? write.call.deadlineNanos() - now : 0;
+            long remainingNanos = write.call.mayStart(now) ? write.request.deadlineNanos() - now : 0;
             detachDelayNanos = Math.min(detachDelayNanos, remainingNanos);
             longestNanos = Math.max(longestNanos, remainingNanos);
         }
         if (detachDelayNanos <= 0) {
             // At least one write has expired or been abandoned, so each checks separately whether it may be sent.
-            BatchMasks.forEach(attached, index -> {
-                Write write = writes.get(index);
-                toPendingWrite(write, write.call.startTrace(context)).start();
-            });
+            writes.forEach(write -> write.call.startAlone());
             return;
         }
         sentNanos = now;
+        deadlineNanos = now + longestNanos;
         context.calls().register(id, this);
         timer = context.timers().after(Duration.ofNanos(detachDelayNanos), this::detachAll);
         NodeId self = context.environment().self();
@@ -167,24 +152,31 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
             targets.add(local);
         }
         for (Target target : targets) {
-            StoreWrites request = requestFor(target, now + longestNanos);
             if (target.node.equals(self)) {
-                WriteAcknowledgements.serve(
-                        context.environment(),
-                        replica,
-                        self,
-                        request,
-                        reply -> context.calls().receive(self, reply));
+                sendToSelf(target.writeMask & ~unconfirmed);
             } else {
-                context.environment().network().send(target.node, request);
+                context.environment().network().send(target.node, request(target.writeMask, false));
             }
         }
     }
 
-    private StoreWrites requestFor(Target target, long deadlineNanos) {
-        List<PeerRequest.Write> requests = new ArrayList<>(Long.bitCount(target.writeMask));
-        for (long left = target.writeMask; left != 0; left &= left - 1) {
-            requests.add(writes.get(Long.numberOfTrailingZeros(left)).request);
+    private void sendToSelf(long writeMask) {
+        NodeId self = context.environment().self();
+        if (writeMask != 0) {
+            WriteAcknowledgements.serve(
+                    context.environment(),
+                    context.replica(),
+                    self,
+                    request(writeMask, true),
+                    reply -> context.calls().receive(self, reply));
+        }
+    }
+
+    private StoreWrites request(long writeMask, boolean isLocal) {
+        List<PeerRequest.Store> requests = new ArrayList<>(Long.bitCount(writeMask));
+        for (long left = writeMask; left != 0; left &= left - 1) {
+            PeerRequest.Store request = writes.get(Long.numberOfTrailingZeros(left)).request;
+            requests.add(isLocal && request instanceof PeerRequest.Accept accept ? accept.unconditional() : request);
         }
         return new StoreWrites(id, context.environment().ring().current().epoch(), deadlineNanos, requests);
     }
@@ -217,45 +209,42 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     private void acknowledge(Target target, WritesStored reply) {
         long now = context.now();
         target.repliedNanos = now;
+        long unconfirmedBefore = unconfirmed;
         BatchMasks.forEach(reply.stored() & target.writeMask, index -> {
             long bit = 1L << index;
             Write write = writes.get(index);
             boolean isAwaited = (completed & bit) == 0;
             if (isAwaited && (attached & bit) != 0) {
-                boolean awaitsDisk = (write.call.plan().localMask() & ~write.holders) != 0;
-                write.call.caller().waits().addWait(awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA, sentNanos, now);
+                boolean awaitsDisk =
+                        (unconfirmed & bit) == 0 && (write.call.plan().localMask() & ~write.holders) != 0;
+                write.call
+                        .trace()
+                        .callerWaits()
+                        .addWait(awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA, sentNanos, now);
             }
             // A slow write needs a trace for the slow log.
-            boolean isSlow = isAwaited && context.isSlow(now - write.call.startedNanos());
+            boolean isSlow =
+                    isAwaited && context.isSlow(now - write.call.trace().startedNanos());
             if ((attached & bit) == 0 || isSlow) {
                 forward(target.node, index, reply.replyTo(index));
             } else {
                 count(target, write, bit);
             }
         });
+        sendToSelf(unconfirmedBefore & ~unconfirmed);
     }
 
     private void count(Target holder, Write write, long bit) {
         ReplicaPlan plan = write.call.plan();
         write.holders |= 1 << plan.indexOf(holder.node);
+        unconfirmed &= ~bit;
         if (write.holders == plan.all()) {
             attached &= ~bit;
         }
-        if ((completed & bit) != 0) {
-            return;
-        }
-        QuorumRule rule = plan.rule(write.call.level());
-        if (rule.isMetBy(write.holders, plan)) {
+        if ((completed & bit) == 0 && plan.rule(write.call.level()).isMetBy(write.holders, plan)) {
             completed |= bit;
             context.times().recordRoundTrip(holder.repliedNanos - sentNanos);
-            context.counters().increment(QuorumCounter.WRITES);
-            context.requestEnded();
-            Written written = new Written(
-                    write.request.cell().version(),
-                    rule.counted(write.holders, plan),
-                    rule.required(write.holders, plan),
-                    0);
-            write.call.caller().complete(written, null);
+            write.call.complete(write.holders);
         }
     }
 
@@ -291,12 +280,12 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         attached &= ~bit;
         Write write = writes.get(index);
         ReplicaPlan plan = write.call.plan();
-        TraceRecorder trace = traceOf(write);
+        TraceRecorder trace = traceOf(write, (unconfirmed & bit) == 0);
         if ((completed & bit) == 0) {
-            toPendingWrite(write, trace).resumeFromBatch(write.request.id(), write.holders, sentNanos);
+            write.call.resume(write.request, write.holders, sentNanos);
             return;
         }
-        trace.endedInBatch();
+
         int unacknowledged = plan.all() & ~write.holders & ~plan.localMask();
         if (unacknowledged != 0) {
             context.lateAcknowledgements()
@@ -304,22 +293,15 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         }
     }
 
-    /**
-     * Converts a write to a {@link PendingWrite}. Keeps its version, because a newer one could overwrite later writes.
-     */
-    private PendingWrite toPendingWrite(Write write, TraceRecorder trace) {
-        context.requestEnded();
-        return new PendingWrite(context, trace, write.call, write.origin, write.call.plan(), false);
-    }
-
     /** Builds a trace of a write's progress so far. Uses the time of each replica's latest reply to the batch. */
-    private TraceRecorder traceOf(Write write) {
-        TraceRecorder trace = write.call.startTrace(context);
+    private TraceRecorder traceOf(Write write, boolean isSentToSelf) {
+        TraceRecorder trace = write.call.trace();
         ReplicaPlan plan = write.call.plan();
         for (Target target : targets) {
             int index = plan.indexOf(target.node);
-            if (index >= 0) {
-                trace.writtenInBatch(target.node, (write.holders & 1 << index) != 0, target.repliedNanos);
+            if (index >= 0 && (isSentToSelf || index != plan.self())) {
+                trace.writtenInBatch(
+                        target.node, write.request, (write.holders & 1 << index) != 0, target.repliedNanos);
             }
         }
         return trace;

@@ -1,4 +1,4 @@
-package io.murmur.quorum.write;
+package io.murmur.quorum.call;
 
 import static io.murmur.quorum.ShardTestBench.KEY;
 import static io.murmur.quorum.ShardTestBench.SECOND;

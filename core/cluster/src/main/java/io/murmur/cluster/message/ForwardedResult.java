@@ -1,0 +1,26 @@
+package io.murmur.cluster.message;
+
+import io.murmur.model.Cell;
+import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.Message;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports that a {@link ForwardedOperation} has succeeded.
+ *
+ * @param version the version of the cell that was written or read, or null if the key had none
+ * @param value the value or tombstone that was read; null for a write
+ * @param holders the number of replicas that hold the cell
+ */
+public record ForwardedResult(
+        long id,
+        long epoch,
+        @Nullable Version version,
+        @Nullable Cell value,
+        int holders) implements PeerMessage, Message.Reply {
+    @Override
+    public int sinceVersion() {
+        return ClusterVersion.V6;
+    }
+}

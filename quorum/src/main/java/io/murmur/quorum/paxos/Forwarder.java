@@ -1,0 +1,154 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.message.ForwardedOperation;
+import io.murmur.cluster.message.ForwardedResult;
+import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.timing.WaitCause;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Message;
+import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.paxos.CasCall.Applied;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
+/**
+ * Lets another replica run the puts, deletes and reads at the head of a key's queue. Each write has an id, so this node
+ * can run it again if the replica fails or is slow, and it still takes effect once.
+ */
+final class Forwarder implements PeerCalls.ReplyHandler {
+
+    /** A replica has failed if it sends no reply at all for the timeout of a round divided by this number. */
+    private static final int SILENCE_DIVISOR = 4;
+
+    private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
+
+    private final CallContext context;
+    private final ReplicaPlan plan;
+    private final NodeId target;
+    private final CasTimer timer;
+    private final Runnable onDone;
+    private final Runnable onFailure;
+    private final SequencedMap<Long, Request> inFlight = new LinkedHashMap<>();
+
+    /** Whether an operation waits for this forwarder, so that later ones must not overtake it. */
+    private boolean isDraining;
+
+    /**
+     * Creates a forwarder, which calls one of two tasks unless it is closed first.
+     *
+     * @param onDone runs when all forwarded operations have completed
+     * @param onFailure runs when the remaining operations must run on this node
+     */
+    Forwarder(
+            CallContext context, ReplicaPlan plan, NodeId target, CasTimer timer, Runnable onDone, Runnable onFailure) {
+        this.context = context;
+        this.plan = plan;
+        this.target = target;
+        this.timer = timer;
+        this.onDone = onDone;
+        this.onFailure = onFailure;
+    }
+
+    /** Returns whether another node can run an operation. A write is forwarded only once. */
+    static boolean canForward(CasCall<?> call, CallContext context) {
+        return !call.trace().needsAllSteps()
+                && (call.isRead()
+                        || (call.write() != null
+                                && !call.hasLegacyId()
+                                && !call.isPossiblyApplied()
+                                && call.mayStart(context.times(), context.now())));
+    }
+
+    /** Forwards the next operation of the queue, if that is possible for it and all earlier ones. */
+    void offer(CasCall<?> call) {
+        isDraining |= !canForward(call, context);
+        if (isDraining) {
+            return;
+        }
+        BlindWrite write = call.write();
+        Cell cell = write == null ? null : write.cell();
+        TraceRecorder trace = call.trace();
+        long now = context.now();
+        timer.allowFor(cell);
+        // The short deadline also keeps the replica from starting a command that its client has abandoned.
+        long timeoutNanos = Math.min(timer.roundTimeoutNanos(trace.deadlineNanos()), trace.deadlineNanos() - now);
+        long id = context.calls().open(this);
+        inFlight.put(id, new Request(call, now, now + timeoutNanos));
+        if (inFlight.size() == 1) {
+            checkAfter(context.times().allowForRoundTrips(timeoutNanos / SILENCE_DIVISOR));
+        }
+        trace.recordForwarding(target);
+        context.environment()
+                .network()
+                .send(
+                        target,
+                        new ForwardedOperation(
+                                id,
+                                plan.epoch(),
+                                now + timeoutNanos,
+                                trace.key(),
+                                cell,
+                                write == null ? null : call.forward(context.hybridClock(), now)));
+    }
+
+    boolean hasRequests() {
+        return !inFlight.isEmpty();
+    }
+
+    private void checkAfter(long intervalNanos) {
+        long replies = context.calls().replyCount(target);
+        timer.after(intervalNanos, () -> {
+            if (context.calls().replyCount(target) == replies
+                    || context.now() - inFlight.firstEntry().getValue().deadlineNanos() >= 0) {
+                onFailure.run();
+            } else {
+                checkAfter(intervalNanos);
+            }
+        });
+    }
+
+    @Override
+    public void onReply(NodeId from, Message.Reply reply) {
+        Request request = inFlight.get(reply.id());
+        if (request == null || !from.equals(target)) {
+            return;
+        }
+        if (!(reply instanceof ForwardedResult result)) {
+            onFailure.run();
+            return;
+        }
+        context.calls().close(reply.id());
+        complete(request, result);
+        if (inFlight.remove(reply.id()) != null && inFlight.isEmpty()) {
+            onDone.run();
+        }
+    }
+
+    private void complete(Request request, ForwardedResult result) {
+        CasCall<?> call = request.call();
+        long now = context.now();
+        Version version = result.version();
+        if (version != null && context.hybridClock().millisTooFarAhead(version) <= 0) {
+            context.hybridClock().observe(version);
+        }
+        context.times().recordRoundTrip(now - request.sentNanos());
+        call.recordWait(WaitCause.REPLICA, now);
+        call.trace().recordForwardedResult(target);
+        Applied<?> applied = result.value() == null
+                ? call.restoreResult(null)
+                : call.apply(result.value(), true, context.wallMillis(), now, context.times());
+        applied.complete(
+                version, result.holders(), plan.rule(Consistency.SERIAL).required(plan.all(), plan));
+    }
+
+    /** Stops waiting for replies. */
+    void close() {
+        inFlight.keySet().forEach(context.calls()::close);
+        inFlight.clear();
+    }
+}

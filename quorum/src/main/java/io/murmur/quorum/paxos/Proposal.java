@@ -1,0 +1,66 @@
+package io.murmur.quorum.paxos;
+
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.quorum.paxos.CasCall.Applied;
+import io.murmur.quorum.plan.ReplicaPlan;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cell that the replicas are asked to accept. Its version is the ballot.
+ *
+ * @param operations the operations that complete when a majority has accepted it
+ * @param ancestry see {@link PeerRequest.Accept#links}
+ * @param basis the condition, if only the local replica has promised the ballot; otherwise null
+ * @param next the ballot to promise together with this cell, or null
+ * @param isInOneTrip whether it needed no separate prepare phase
+ * @param isFollowUp whether this shard has recently run another atomic operation on the key
+ */
+record Proposal(
+        Cell cell,
+        List<Applied<?>> operations,
+        List<ProposalRecord> ancestry,
+        @Nullable Digest basis,
+        @Nullable Version next,
+        boolean isInOneTrip,
+        boolean isFollowUp) {
+
+    /** Returns whether all operations are puts and deletes. */
+    boolean isBlind() {
+        for (Applied<?> operation : operations) {
+            if (operation.call().write() == null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Estimates the size of the cell and the recorded operations in a message. */
+    int bytes() {
+        int bytes = cell.weightBytes();
+        for (PeerReply.AppliedOperation operation : ancestry.getFirst().operations()) {
+            bytes += operation.resultBytes();
+        }
+        return bytes;
+    }
+
+    PeerRequest.Accept request(long id, ReplicaPlan plan, long deadlineNanos, Key key) {
+        return new PeerRequest.Accept(
+                id,
+                plan.epoch(),
+                deadlineNanos,
+                key,
+                cell,
+                ancestry,
+                next,
+                basis,
+                isBlind() && plan.ring().version() >= ClusterVersion.V6);
+    }
+}
