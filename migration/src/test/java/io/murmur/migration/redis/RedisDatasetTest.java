@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 
 /** Tests limits and errors. {@code RedisSourcesTest} has other releases and topologies. */
+@Tag("slow")
 class RedisDatasetTest {
     private OriginalRedis redis;
     private RespClient client;

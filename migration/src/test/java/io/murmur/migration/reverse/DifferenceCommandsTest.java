@@ -73,6 +73,7 @@ class DifferenceCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void redis7EndsUpWithTheSameValues() throws IOException {
         compareOn(RedisRelease.REDIS_7_0);
     }

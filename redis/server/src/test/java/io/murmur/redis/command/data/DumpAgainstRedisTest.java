@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transfers random values between Redis 7 and Murmur with DUMP and RESTORE. */
 @Timeout(120)
+@Tag("slow")
 final class DumpAgainstRedisTest {
 
     private static final int VALUES = 300;

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares the replies to random FUNCTION and FCALL commands with those of Redis 7. Skipped if that is not installed.
  */
 @Timeout(120)
+@Tag("slow")
 final class FunctionsAgainstRedisTest {
 
     private static final int COMMANDS = 1000;
