@@ -156,7 +156,7 @@ public final class CostCommand extends Subcommand {
             }
         }
         for (Row row : commands) {
-            report.add(row, measure(row, options.turns(), builds, peers));
+            report.add(row, measure(row, options.turns(), builds, row.usesJavaClient() ? List.of() : peers));
         }
     }
 

@@ -1,15 +1,25 @@
 package io.murmur.benchmarks.cost;
 
+import com.google.common.base.Verify;
+import com.google.common.collect.Maps;
+import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.client.AsyncCache;
+import io.murmur.client.Codec;
+import io.murmur.client.MurmurClient;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import redis.clients.jedis.Jedis;
@@ -18,6 +28,8 @@ import redis.clients.jedis.Jedis;
 final class LoadGenerator {
     /** Minimum number of round trips per run. The first run uses it to estimate the throughput. */
     private static final long MIN_ROUND_TRIPS = 2_000;
+
+    private static final int MAX_ENTRIES_IN_FLIGHT = 1_000;
 
     private final Server server;
     private final int clients;
@@ -119,6 +131,39 @@ final class LoadGenerator {
             operation.accept(redis);
             return commands;
         });
+    }
+
+    /** Writes random keys through Murmur's Java client for the time of a measurement. The figures are per entry. */
+    Sample put(int entriesPerRequest, IntFunction<String> keyOf, String value) throws IOException {
+        try (MurmurClient client = ClusterOptions.connect(server.seeds())) {
+            AsyncCache<String, String> cache =
+                    client.cache("default", Codec.string(), Codec.string()).async();
+            int maxRequests = Math.min(clients, MAX_ENTRIES_IN_FLIGHT / entriesPerRequest);
+            Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
+            long entries = 0;
+            double before = server.cpuMicros();
+            long start = System.nanoTime();
+            while (System.nanoTime() - start < time.toNanos()) {
+                Map<String, String> batch = Maps.toMap(
+                        ThreadLocalRandom.current()
+                                .ints(entriesPerRequest, 0, keys)
+                                .mapToObj(keyOf)
+                                .iterator(),
+                        key -> value);
+                inFlight.add(
+                        entriesPerRequest == 1
+                                ? cache.put(batch.keySet().iterator().next(), value)
+                                : cache.putAll(batch)
+                                        .thenAccept(result -> Verify.verify(
+                                                result.failed().isEmpty(), "putAll failed: %s", result)));
+                entries += batch.size();
+                if (inFlight.size() == maxRequests) {
+                    inFlight.remove().join();
+                }
+            }
+            inFlight.forEach(CompletableFuture::join);
+            return Sample.of(entries, System.nanoTime() - start, List.of(), server.cpuMicros() - before);
+        }
     }
 
     /** Loads a script into the first node, and returns its SHA-1 digest. */

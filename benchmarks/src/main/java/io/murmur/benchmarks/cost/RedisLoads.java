@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import com.google.common.base.Verify;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.ScanParams;
@@ -30,6 +31,8 @@ final class RedisLoads {
     private static final int COLD_SETS = 40_000;
     private static final int MAX_DELETIONS = 15_000;
     private static final int PIPELINED = 16;
+    private static final int MGET_KEYS = 20;
+    private static final int PUT_ALL_ENTRIES = 100;
     private static final int CONTENDING_CLIENTS = 16;
 
     private final LoadGenerator generator;
@@ -63,7 +66,7 @@ final class RedisLoads {
 
     /** Creates the row's large value, or overwrites the strings if the row needs other values than they have. */
     void prepare(Row row) throws IOException, InterruptedException {
-        String needed = row == Row.INCR ? "0" : value;
+        String needed = row == Row.INCR || row == Row.INCR_PIPELINED ? "0" : value;
         if (row.hasLargeValue()) {
             largeValues.prepare(row);
         } else if (!needed.equals(filledValue)) {
@@ -81,14 +84,20 @@ final class RedisLoads {
             case GET -> generator.timed(1, "GET", STRING + RANDOM);
             case SET_PIPELINED -> generator.timed(PIPELINED, "SET", STRING + RANDOM, value);
             case GET_PIPELINED -> generator.timed(PIPELINED, "GET", STRING + RANDOM);
+            case MGET -> generator.timed(1, ("MGET" + (" " + STRING + RANDOM).repeat(MGET_KEYS)).split(" ", -1));
+            case PUT -> generator.put(1, number -> key(STRING, number), value);
+            case PUT_ALL -> generator.put(PUT_ALL_ENTRIES, number -> key(STRING, number), value);
+            case HOT_KEY -> generator.repeat(CONTENDING_CLIENTS, server().ports(), this::setOrGetHotKey);
             case SETNX -> generator.timed(1, "SET", TEMPORARY + RANDOM, "1", "NX", "PX", "50");
             case SETNX_TAKEN -> generator.timed(1, "SET", STRING + RANDOM, "1", "NX", "PX", "50");
             case DEL -> deleteExisting();
             case DEL_ABSENT -> generator.timed(1, "DEL", ABSENT + RANDOM);
             case HSET -> generator.timed(1, "HSET", HASH + RANDOM, "field", RANDOM);
+            case HSET_PIPELINED -> generator.timed(PIPELINED, "HSET", HASH + RANDOM, "field", RANDOM);
             case LIMITER ->
                 generator.timed(1, "EVALSHA", generator.loadScript(LIMITER), "1", TEMPORARY + RANDOM, "1000");
             case INCR -> generator.timed(1, "INCR", STRING + RANDOM);
+            case INCR_PIPELINED -> generator.timed(PIPELINED, "INCR", STRING + RANDOM);
             case CONTENDED -> contend(server().ports());
             case CONTENDED_ONE -> contend(List.of(server().port()));
             case DBSIZE -> repeat(redis -> Verify.verify(redis.dbSize() >= 2L * keys, "DBSIZE is too low"));
@@ -104,6 +113,14 @@ final class RedisLoads {
         int count = Math.min(keys, MAX_DELETIONS);
         set(TEMPORARY, count, "1");
         return generator.sequential(count, "DEL", TEMPORARY + RANDOM);
+    }
+
+    private void setOrGetHotKey(Jedis redis) {
+        if (ThreadLocalRandom.current().nextBoolean()) {
+            redis.set(key(STRING, 0), value);
+        } else {
+            redis.get(key(STRING, 0));
+        }
     }
 
     private Sample contend(List<Integer> ports) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.cost;
 
+import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.RedisProcesses;
 import io.murmur.benchmarks.memory.ProcessMemory;
 import io.murmur.cli.demo.LocalCluster;
@@ -9,19 +10,24 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The Redis ports and the processes of a cluster or a single server. */
-record Server(String name, List<Integer> ports, List<ProcessHandle> processes) {
+/**
+ * The Redis ports and the processes of a cluster or a single server.
+ *
+ * @param seeds the addresses for Murmur's Java client; empty for other servers
+ */
+record Server(String name, List<Integer> ports, List<String> seeds, List<ProcessHandle> processes) {
     static Server of(String name, LocalCluster nodes) {
         return new Server(
                 name,
                 IntStream.range(0, nodes.size()).mapToObj(nodes::respPort).toList(),
+                ClusterOptions.addresses(nodes),
                 IntStream.range(0, nodes.size())
                         .mapToObj(node -> nodes.process(node).toHandle())
                         .toList());
     }
 
     static Server of(String name, RedisProcesses redis) {
-        return new Server(name, List.of(redis.port()), redis.handles());
+        return new Server(name, List.of(redis.port()), List.of(), redis.handles());
     }
 
     /** Returns the current build, followed by the baseline if there is one. */
