@@ -21,4 +21,4 @@ jobs:
     with:
       stages: >-
         ["tests", "tck", "demo", "slow", "faults", "upgrade", "browser", "redis-clients", "redis-suite", "kafka",
-        "chart", "alerts", "docker", "lua", "simulator", "mutants", "lint"]
+        "chart", "alerts", "models", "docker", "lua", "simulator", "mutants", "lint"]
