@@ -129,10 +129,12 @@ class BatchTest {
                     (request, peer) -> peer.reply(new ClientReply.Many(
                             request.id(),
                             1,
-                            List.of(
-                                    new ClientReply.Written(new Version(7, node.id()), 2, 2, 0),
-                                    new ClientReply.Failed(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)),
-                                    new ClientReply.Failed(new Failure.Unavailable(1, 2))))));
+                            List.<ClientReply.Result>of(
+                                            new ClientReply.Written(new Version(7, node.id()), 2, 2, 0),
+                                            new ClientReply.Failed(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN)),
+                                            new ClientReply.Failed(new Failure.Unavailable(1, 2)))
+                                    // A retry omits the key that has succeeded.
+                                    .subList(3 - request.orderingKeys().size(), 3))));
         }
 
         BatchResult<String, WriteResult> put = cache().putAll(entries(3));

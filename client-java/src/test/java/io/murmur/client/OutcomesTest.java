@@ -8,6 +8,7 @@ import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -529,6 +531,92 @@ class OutcomesTest {
 
         assertThat(slow.join()).isEmpty();
         assertThat(other.received(ClientRequest.Get.class)).isEmpty();
+    }
+
+    // Superseded writes.
+
+    private static Version versionOf(ClientRequest request) {
+        return Objects.requireNonNull(request.origin()).version();
+    }
+
+    private static FakeNode.Reaction superseded(FakeNode node, Failure.Effect effect) {
+        return (request, peer) -> node.failure(
+                        new Failure.Superseded(versionOf(request).later(300), effect))
+                .handle(request, peer);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void restampsSupersededWriteWithoutBackoff(Failure.Effect effect) {
+        owner.when(ClientRequest.Put.class, 2, superseded(owner, effect));
+
+        cache.put("k", "v");
+
+        List<ClientRequest.Put> puts = owner.received(ClientRequest.Put.class);
+        assertThat(puts)
+                .hasSize(3)
+                .allMatch(put -> Objects.requireNonNull(put.origin()).hasClientId());
+        assertThat(versionOf(puts.get(2))).isGreaterThan(versionOf(puts.get(0)).later(600));
+        assertThat(clock.elapsed()).isZero();
+        assertThat(client.retryCount()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void writeThatIsAlwaysSupersededTimesOut(Failure.Effect effect) {
+        owner.when(ClientRequest.Put.class, superseded(owner, effect));
+
+        MurmurException failure = failureOf(() -> cache.put("k", "v", SHORT_TIMEOUT));
+
+        assertThat(failure).isInstanceOf(RequestTimeoutException.class);
+        assertThat(failure.effect().name()).isEqualTo(effect.name());
+    }
+
+    @Test
+    void supersededOperationKeepsItsIdAfterALostAttempt() {
+        cluster.nodes()
+                .forEach(node -> node.when(ClientRequest.AtomicUpdate.class, superseded(node, Failure.Effect.NONE)));
+        owner.when(ClientRequest.AtomicUpdate.class, 1, FakeNode.reset());
+
+        assertThat(failureOf(() -> cache.increment("k", 1)).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(other.received(ClientRequest.AtomicUpdate.class))
+                .extracting(OutcomesTest::versionOf)
+                .containsOnly(versionOf(
+                        owner.received(ClientRequest.AtomicUpdate.class).get(0)));
+    }
+
+    /** A lower version could be acknowledged while the restamped cell is still in flight. */
+    @Test
+    void restampedWriteKeepsItsVersionAfterClockDrift() {
+        owner.when(ClientRequest.Put.class, owner.failure(new Failure.ClockDrift(5, Failure.Effect.NONE)));
+        owner.when(ClientRequest.Put.class, 1, superseded(owner, Failure.Effect.UNKNOWN));
+
+        cache.put("k", "v");
+
+        assertThat(versionOf(other.received(ClientRequest.Put.class).get(0)))
+                .isEqualTo(versionOf(owner.received(ClientRequest.Put.class).get(1)));
+    }
+
+    @Test
+    void changesClientIdWhenVersionsMayGoBackwards() {
+        owner.when(ClientRequest.Put.class, owner.failure(new Failure.ClockDrift(5, Failure.Effect.NONE)));
+
+        cache.put("k", "v");
+
+        assertThat(cluster.nodes().stream().flatMap(node -> node.received(ClientRequest.Put.class).stream()))
+                .extracting(put -> Objects.requireNonNull(put.origin()).clientId())
+                .hasSize(2)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void sendsNoClientIdBeforeClusterVersion6() {
+        cluster.nodes().forEach(node -> node.setRing(cluster.ring(1, owner).withVersion(ClusterVersion.V5)));
+
+        FakeCluster.texts(clock.client()).put("k", "v");
+
+        assertThat(owner.received(ClientRequest.Put.class).get(0).sinceVersion())
+                .isEqualTo(ClusterVersion.V5);
     }
 
     // Client-side limits.

@@ -8,6 +8,7 @@ import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.pubsub.TopicMessage;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -473,6 +474,8 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param origin see {@link Put}
      * @param level a write level, which selects the regions that the majority is taken from
+     * @param partitions the partitions of a {@link Failure.Superseded}, in ascending order, or empty for all. Only sent
+     *     with a client id
      */
     record Clear(
             long id,
@@ -480,12 +483,33 @@ public sealed interface ClientRequest extends Message.Request {
             long deadlineNanos,
             String cache,
             @Nullable IdempotencyKey origin,
-            @Nullable Consistency level)
+            @Nullable Consistency level,
+            List<Integer> partitions)
             implements ClientRequest {
+
+        /** Creates a request for all partitions. */
+        public Clear(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                String cache,
+                @Nullable IdempotencyKey origin,
+                @Nullable Consistency level) {
+            this(id, epoch, deadlineNanos, cache, origin, level, List.of());
+        }
 
         /** Creates a request at QUORUM. */
         public Clear(long id, long epoch, long deadlineNanos, String cache, @Nullable IdempotencyKey origin) {
             this(id, epoch, deadlineNanos, cache, origin, Consistency.QUORUM);
+        }
+
+        /** Returns a copy that clears only the given partitions, or all if there are none. */
+        public Clear subset(List<Integer> remaining) {
+            return new Clear(id, epoch, deadlineNanos, cache, origin, level, remaining);
+        }
+
+        public boolean includes(int partition) {
+            return partitions.isEmpty() || Collections.binarySearch(partitions, partition) >= 0;
         }
     }
 

@@ -240,8 +240,15 @@ public sealed interface Failure {
      * @param effect {@code UNKNOWN} for a plain write, which replicas may have stored with its old version. {@code NONE}
      *     for a Paxos operation: this attempt has proposed nothing, but the replicas cannot prove the same for other
      *     attempts. The client may then change the version only if it knows that none of them had an effect
+     * @param partitions the partitions that a clear has yet to clear, in ascending order; empty for other requests
      */
-    record Superseded(Version version, Effect effect) implements Failure {
+    record Superseded(Version version, Effect effect, List<Integer> partitions) implements Failure {
+
+        /** Creates the result for one key. */
+        public Superseded(Version version, Effect effect) {
+            this(version, effect, List.of());
+        }
+
         @Override
         public String message() {
             return "superseded: a replica has a newer version; send the write again with a version above " + version;

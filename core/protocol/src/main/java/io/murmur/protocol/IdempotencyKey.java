@@ -12,8 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param isRetry whether the write may have been sent before with this version
  * @param clientId the random id of a client that handles {@link Failure.Superseded}. It is 0 for a write that a node
  *     has started, and for a client that has not seen cluster version 6
+ * @param startMillis the time of the write's first version, from which its TTL counts, in milliseconds since the Unix
+ *     epoch
  */
-public record IdempotencyKey(Version version, long sinceNanos, boolean isRetry, long clientId) {
+public record IdempotencyKey(Version version, long sinceNanos, boolean isRetry, long clientId, long startMillis) {
+
+    /** Creates the key of a write that still has its first version. */
+    public IdempotencyKey(Version version, long sinceNanos, boolean isRetry, long clientId) {
+        this(version, sinceNanos, isRetry, clientId, version.wallMillis());
+    }
 
     /** Creates a key without a client id. */
     public IdempotencyKey(Version version, long sinceNanos, boolean isRetry) {
@@ -26,7 +33,12 @@ public record IdempotencyKey(Version version, long sinceNanos, boolean isRetry, 
 
     /** Returns this key, marked as a retry. */
     public IdempotencyKey asRetry() {
-        return new IdempotencyKey(version, sinceNanos, true, clientId);
+        return new IdempotencyKey(version, sinceNanos, true, clientId, startMillis);
+    }
+
+    /** Returns the key for the first attempt with a higher version. */
+    public IdempotencyKey restamped(long timestamp) {
+        return new IdempotencyKey(new Version(timestamp, version.node()), sinceNanos, false, clientId, startMillis);
     }
 
     /** Returns the {@link Message#sinceVersion} that a message needs for the given key. */

@@ -32,7 +32,7 @@ public final class CallTimes {
             Duration.ofMillis(500).toNanos();
 
     /**
-     * Minimum time before a client retries a write. The coordinator restamps a retryable write only within this time.
+     * Minimum time before a client without a client id retries a write. Its write is restamped only within this time.
      */
     public static final long MIN_CLIENT_RETRY_NANOS = 40_000_000;
 
@@ -117,9 +117,11 @@ public final class CallTimes {
      * Returns the request's origin, marked as a possible retry if the request arrived late. Its client may have resent
      * it to another node meanwhile, for example while this node was stalled. A node that has just started may hold a
      * request while it checks its clock. That clock may be behind, so the version does not show this delay.
+     *
+     * <p>An origin with a client id is never marked, because its safety does not depend on this estimate.
      */
     public @Nullable IdempotencyKey markRetryIfDelayed(@Nullable IdempotencyKey clientOrigin) {
-        if (clientOrigin == null || clientOrigin.isRetry()) {
+        if (clientOrigin == null || clientOrigin.isRetry() || clientOrigin.hasClientId()) {
             return clientOrigin;
         }
         boolean isDelayed = clock.wallMillis() - clientOrigin.version().wallMillis() >= POSSIBLE_RETRY_AGE_MILLIS
@@ -152,9 +154,9 @@ public final class CallTimes {
         return clock.monotonicNanos() - arrivedNanos + Math.max(0, transitMillis(clientOrigin)) * NANOS_PER_MILLI;
     }
 
-    /** Returns by how much a write's version is older than the age that its client reported. */
+    /** Returns by how much a write's first version is older than the age that its client reported. */
     private long transitMillis(IdempotencyKey clientOrigin) {
-        long ageMillis = clock.wallMillis() - clientOrigin.version().wallMillis();
+        long ageMillis = clock.wallMillis() - clientOrigin.startMillis();
         return ageMillis - (clock.monotonicNanos() - clientOrigin.sinceNanos()) / NANOS_PER_MILLI;
     }
 

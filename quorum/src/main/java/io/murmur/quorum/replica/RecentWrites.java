@@ -109,6 +109,8 @@ final class RecentWrites {
     private int unchained;
 
     private long sinceNanos;
+
+    /** The versions that coordinators gave to writes without a client id. */
     private final Map<WriteId, Version> restamped = new LinkedHashMap<>();
     /** Writes that were acknowledged without being stored, because a concurrent write overtook them. */
     private final Set<WriteId> overtaken = new LinkedHashSet<>();
@@ -367,8 +369,9 @@ final class RecentWrites {
      * @param version the write's current version, after any restamp
      */
     WriteStatus statusOf(Key key, Version version, IdempotencyKey origin) {
-        Version newVersion =
-                origin.isRetry() && !restamped.isEmpty() ? restamped.get(new WriteId(key, origin.version())) : null;
+        Version newVersion = origin.isRetry() && !origin.hasClientId() && !restamped.isEmpty()
+                ? restamped.get(new WriteId(key, origin.version()))
+                : null;
         if (newVersion != null && newVersion.isAfter(version)) {
             return new WriteStatus.Restamped(newVersion);
         }

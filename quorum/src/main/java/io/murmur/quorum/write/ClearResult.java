@@ -1,21 +1,30 @@
 package io.murmur.quorum.write;
 
 import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumFailures;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Combines the partial results of clearing a cache. The clear succeeds if every part does; after a partial success its
- * outcome is unknown. Not thread-safe.
+ * outcome is unknown. If the other parts are only superseded, the result lists their partitions. Not thread-safe.
  */
 public final class ClearResult {
 
+    /** The result of a part that has none of the requested partitions. */
+    static final Result NOTHING_CLEARED = new Failed(new Failure.BadRequest("nothing was cleared"));
+
     private final Consumer<Result> callback;
+    private final SortedSet<Integer> supersededPartitions = new TreeSet<>();
+    private Version superseding = Version.ZERO;
     private int pendingParts;
     private @Nullable Written weakest;
     private @Nullable Failure failure;
@@ -32,12 +41,24 @@ public final class ClearResult {
         this.callback = callback;
     }
 
+    /** Adds the result of one partition. */
+    void add(int partition, Result part) {
+        if (ClientReply.isSuperseded(part)) {
+            supersededPartitions.add(partition);
+        }
+        add(part);
+    }
+
     /** Adds a part's result: {@link Written} or {@link Failed}. */
     public void add(Result part) {
         if (part instanceof Written written) {
             mayHaveChanged = true;
             weakest = weakest == null ? written : weakest(weakest, written);
-        } else if (part instanceof Failed failed) {
+        } else if (part instanceof Failed failed && failed.failure() instanceof Failure.Superseded superseded) {
+            mayHaveChanged = true;
+            supersededPartitions.addAll(superseded.partitions());
+            superseding = superseded.version().isAfter(superseding) ? superseded.version() : superseding;
+        } else if (part instanceof Failed failed && !part.equals(NOTHING_CLEARED)) {
             mayHaveChanged |= failed.failure().effect() == Failure.Effect.UNKNOWN;
             failure = failure == null || failure.effect() == Failure.Effect.NONE ? failed.failure() : failure;
         }
@@ -57,8 +78,12 @@ public final class ClearResult {
     }
 
     private Result result() {
+        if (failure == null && !supersededPartitions.isEmpty()) {
+            return new Failed(
+                    new Failure.Superseded(superseding, Failure.Effect.UNKNOWN, List.copyOf(supersededPartitions)));
+        }
         if (failure == null) {
-            return weakest == null ? new Failed(new Failure.BadRequest("nothing was cleared")) : weakest;
+            return weakest == null ? NOTHING_CLEARED : weakest;
         }
         boolean isKnown = !mayHaveChanged || failure.effect() == Failure.Effect.UNKNOWN;
         return new Failed(isKnown ? failure : partialFailure(failure));

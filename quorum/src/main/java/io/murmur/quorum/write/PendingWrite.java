@@ -5,10 +5,12 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.HybridClock;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientReply.Written;
@@ -40,9 +42,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The higher version wins, and versions come from clocks that differ. A write that starts after another was
  * acknowledged could thus get a lower version and be silently lost. To prevent this, a replica with a newer cell
  * reports that cell's version instead of acknowledging. Any two majorities intersect, so a write cannot reach a quorum
- * while a higher acknowledged version exists. The coordinator then advances its clock past that version,
- * <i>restamps</i> the write with a new version, and starts another round. At majority levels, clocks therefore order
- * only concurrent writes (invariants 2 and 6).
+ * while a higher acknowledged version exists. The write is then <i>restamped</i> with a higher version, and sent again.
+ * At majority levels, clocks therefore order only concurrent writes (invariants 2 and 6).
+ *
+ * <p>Only the party that retries a write may restamp it. A client with a client id gets {@link Failure.Superseded}. The
+ * coordinator restamps a write that is never retried, such as a Redis command, and starts another round.
+ * {@link LegacyRetries} describes the exception for older clients.
  *
  * <p>A replica with a newer cell counts as failed for its round. The next round starts when the level cannot be met
  * without it, or after a short delay, so most contended writes need only one round.
@@ -51,18 +56,9 @@ import org.jspecify.annotations.Nullable;
  * could still be in flight and overwrite a write that starts afterwards.
  * <h2>Client retries</h2>
  *
- * <p>A client that gets no reply resends its write through another node, with the original version. Replicas repeat
- * their first reply ({@code RecentWrites}), even if the write has been overwritten since. If it was restamped, they
- * report the second version and this write adopts it: a third version could overwrite values written by clients that
- * saw the second. For the same reason, a node does not restamp a write that it has held for long, as during a stall.
- *
- * <p>A late attempt may belong to a write that was completed through another node long ago, and a replica that cannot
- * reply may have stored it. Unless the other replies rule that out, the attempt fails instead of being restamped. A
- * client that is still waiting then sends a new attempt.
- *
- * <p>A retry misses a restamped cell that reached only replicas outside its quorum, and that cell can take effect after
- * the retry was acknowledged. Such a write is therefore restamped only after a quorum has replied, or when no quorum
- * can acknowledge its version. This makes the fault rare, but not impossible (decision 0024).
+ * <p>A client that gets no reply resends its write through another node, with the same version. Replicas repeat their
+ * first reply ({@code RecentWrites}), even if the write has been overwritten since. A retry is therefore superseded only
+ * when the outstanding replies cannot meet the level.
  * <h2>Ring changes</h2>
  *
  * <p>Replicas serve only requests with the partition's current epoch ({@link Replica}). When that epoch changes,
@@ -102,8 +98,17 @@ final class PendingWrite implements PendingOperation {
      */
     static final long MAX_CLEAR_DELAY_NANOS = 5_000_000_000L;
 
-    /** A clear is restamped for at most a quarter of its timeout, because the Java client retries after a third. */
-    private static final int CLEAR_RESTAMP_DIVISOR = 4;
+    /** The margin of a client's next version is at most the maximum clock skew divided by this number. */
+    private static final int MARGIN_DIVISOR = 8;
+
+    private enum State {
+        /** The current round has not been sent. It may be waiting for enough replicas to be alive. */
+        UNSENT,
+        SENT,
+        /** A replica has a newer cell, and the others have until {@code nextRoundTimer} to meet the level. */
+        SUPERSEDED,
+        ENDED
+    }
 
     private final CallContext context;
     private final TraceRecorder trace;
@@ -118,7 +123,7 @@ final class PendingWrite implements PendingOperation {
     /** Excludes the write from the round-trip estimate, because it may have seen an outage (Karn's algorithm). */
     private boolean isResent;
 
-    private boolean hasEnded;
+    private State state = State.UNSENT;
     private @Nullable Timer deadline;
     private @Nullable Timer nextRoundTimer;
     private @Nullable Timer hintTimer;
@@ -161,7 +166,7 @@ final class PendingWrite implements PendingOperation {
 
     /** Returns whether the write is still in flight and this is its current round. */
     private boolean isCurrentRound(WriteRound candidate) {
-        return !hasEnded && round == candidate;
+        return state != State.ENDED && round == candidate;
     }
 
     /** Returns whether one durable hint satisfies the level. */
@@ -187,7 +192,7 @@ final class PendingWrite implements PendingOperation {
         }
         scheduleResendOrExpiry();
         send();
-        if (!hasEnded && (doHintsCount() || isSloppy)) {
+        if (state != State.ENDED && (doHintsCount() || isSloppy)) {
             hintTimer = context.timers()
                     .after(
                             Duration.ofNanos(CallTimes.fractionOfRemaining(remainingNanos, HINT_DELAY_DIVISOR)),
@@ -211,6 +216,7 @@ final class PendingWrite implements PendingOperation {
         sentNanos = batchSentNanos;
         round = new WriteRound(round.plan, round.cell, round.plan.all());
         round.sentInBatch(id, holders);
+        state = State.SENT;
         rounds++;
         context.calls().register(id, this);
         scheduleResendOrExpiry();
@@ -226,6 +232,7 @@ final class PendingWrite implements PendingOperation {
     }
 
     private void send() {
+        state = State.SENT;
         rounds++;
         sentNanos = context.now();
         round.send();
@@ -233,14 +240,14 @@ final class PendingWrite implements PendingOperation {
 
     /** Falls back to hints for unresponsive replicas instead of waiting for the deadline. */
     private void hintUnresponsive() {
-        if (!hasEnded) {
+        if (state != State.ENDED) {
             round.hintUnresponsive();
         }
     }
 
     @Override
     public void receive(long replyId, int index, PeerReply reply) {
-        if (!hasEnded && replyId == round.id()) {
+        if (state != State.ENDED && replyId == round.id()) {
             round.receive(index, reply);
             advance();
         }
@@ -248,14 +255,14 @@ final class PendingWrite implements PendingOperation {
 
     @Override
     public void receiveFromFallback(long replyId, NodeId fallbackNode, PeerReply reply) {
-        if (!hasEnded && replyId == round.id()) {
+        if (state != State.ENDED && replyId == round.id()) {
             round.receiveFromFallback(fallbackNode, reply);
         }
     }
 
     /** Completes the write or starts another round, if the replies so far require it. */
     private void advance() {
-        if (hasEnded) {
+        if (state == State.ENDED) {
             return;
         }
         ResponseTracker responses = round.responses;
@@ -264,23 +271,26 @@ final class PendingWrite implements PendingOperation {
         } else if (doHintsCount() && round.isAnyHintStored()) {
             succeed(responses.counted() + 1, 1);
         } else if (round.cannotSucceed()) {
+            Cell adopted = round.cellToAdopt();
             if (context.plans().isOutdated(round.plan)) {
                 reroute();
-            } else if (round.restamped() != null && hasRoundsLeft()) {
-                adoptVersion(round.restamped(), round.plan);
+            } else if (adopted != null && hasRoundsLeft()) {
+                nextRound(Reason.RESTAMP, round.plan, adopted);
             } else if (round.superseding() != null
                     && hasRoundsLeft()
                     && round.canQuorumReply()
                     && !round.mayHaveSucceeded()) {
                 // An outstanding reply may show that the write already succeeded. Restamping would then overwrite later
                 // writes.
-                if (!round.cannotRuleOutSuccess() && hasRepliesForRestamp()) {
+                if (!round.cannotRuleOutSuccess()
+                        && (round.legacy == null || round.legacy.hasRepliesForRestamp(round.replied()))) {
                     restamp(round.superseding(), round.plan);
                 }
             } else if (!round.isAwaitingNewerRing()) {
                 end(new Failed(round.failure()));
             }
-        } else if (round.superseding() != null && nextRoundTimer == null) {
+        } else if (round.superseding() != null && state == State.SENT) {
+            state = State.SUPERSEDED;
             long remainingNanos = trace.deadlineNanos() - context.now();
             nextRoundTimer = context.timers()
                     .after(
@@ -289,7 +299,7 @@ final class PendingWrite implements PendingOperation {
         } else if (round.needsOverloadedReplicas() && overloadTimer == null) {
             overloadTimer = context.times().afterOverloadBackoff(trace, () -> {
                 overloadTimer = null;
-                if (!hasEnded) {
+                if (state != State.ENDED) {
                     round.resendToOverloaded();
                 }
             });
@@ -314,9 +324,13 @@ final class PendingWrite implements PendingOperation {
 
     /** Restamps a superseded write whose remaining replies take too long. */
     private void onRestampTimeout() {
+        if (state != State.SUPERSEDED) {
+            return;
+        }
+        state = State.SENT;
         nextRoundTimer = null;
         Version superseding = round.superseding();
-        if (!hasEnded && superseding != null && hasRoundsLeft() && canRestampEarly()) {
+        if (superseding != null && hasRoundsLeft() && canRestampEarly()) {
             restamp(superseding, round.plan);
         }
     }
@@ -327,34 +341,8 @@ final class PendingWrite implements PendingOperation {
      */
     private boolean canRestampEarly() {
         return !origin.isRetry()
-                && !isLate()
-                && round.restamped() == null
                 && !round.isAnyHistoryUnknown()
-                && hasRepliesForRestamp();
-    }
-
-    /** Returns whether enough replicas have replied that a retry is unlikely to miss a restamped cell. */
-    private boolean hasRepliesForRestamp() {
-        return !isRetryable() || round.hasQuorumReplied() || round.isSupersededInEveryQuorum();
-    }
-
-    /** Returns whether the client cannot have retried the write elsewhere since this node started it. */
-    private boolean mayRestamp(long nowNanos) {
-        return isRetryable()
-                ? nowNanos - trace.startedNanos() <= restampWindowNanos()
-                : call.mayStart(context, nowNanos);
-    }
-
-    /** Returns whether this attempt is older than {@link #restampWindowNanos}. Its client may have retried it since. */
-    private boolean isLate() {
-        return isRetryable() && context.times().attemptAgeNanos(call.arrivedNanos(), origin) > restampWindowNanos();
-    }
-
-    /** Returns the minimum time between two attempts of the client, which waits longer for a clear. */
-    private long restampWindowNanos() {
-        return RangeTombstone.isKey(trace.key())
-                ? Math.min(trace.deadlineNanos() - trace.startedNanos(), MAX_CLEAR_DELAY_NANOS) / CLEAR_RESTAMP_DIVISOR
-                : CallTimes.MIN_CLIENT_RETRY_NANOS;
+                && (round.legacy == null || round.legacy.canRestampEarly(round.replied()));
     }
 
     private void restamp(Version higher, ReplicaPlan plan) {
@@ -363,12 +351,17 @@ final class PendingWrite implements PendingOperation {
             end(new Failed(new Failure.ClockDrift(tooFarAhead, Effect.UNKNOWN)));
             return;
         }
+        if (origin.hasClientId()) {
+            replySuperseded(higher);
+            return;
+        }
         // Stamped before the check, so that a stall between the two cannot make the version newer than a retry.
         context.hybridClock().observe(higher);
         Version version = context.hybridClock().stamp();
         long now = context.now();
+        boolean mayRestamp = round.legacy == null ? call.mayStart(context, now) : round.legacy.mayRestamp(now);
         // After a stall, replies can be processed before the deadline timer.
-        if (now - trace.deadlineNanos() >= 0 || !mayRestamp(now)) {
+        if (now - trace.deadlineNanos() >= 0 || !mayRestamp) {
             end(new Failed(round.timeout()));
             return;
         }
@@ -377,14 +370,22 @@ final class PendingWrite implements PendingOperation {
         nextRound(Reason.RESTAMP, plan, call.content().of(version));
     }
 
-    /** Resends the write with the newer version that another coordinator assigned to an earlier attempt of it. */
-    private void adoptVersion(Version version, ReplicaPlan plan) {
-        nextRound(Reason.RESTAMP, plan, call.content().of(version));
+    /**
+     * Asks the client for a higher version. A contended key gets newer versions while the client reacts, so the write's
+     * age is added as a margin, within the allowed drift. For a clear, the replicas have already added it.
+     */
+    private void replySuperseded(Version higher) {
+        long ageMillis = RangeTombstone.isKey(trace.key()) ? 0 : (context.now() - origin.sinceNanos()) / 1_000_000;
+        HybridClock clock = context.hybridClock();
+        long maxMillis = Math.min(clock.maxSkewMillis() / MARGIN_DIVISOR, -clock.millisTooFarAhead(higher) / 2);
+        Version version = higher.later(Math.max(0, Math.min(ageMillis, maxMillis)));
+        context.counters().increment(QuorumCounter.RESTAMPS);
+        end(new Failed(new Failure.Superseded(version, Effect.UNKNOWN)));
     }
 
     @Override
     public void ringChanged() {
-        if (hasEnded) {
+        if (state == State.ENDED) {
             return;
         }
         if (context.plans().isOutdated(round.plan)) {
@@ -399,8 +400,9 @@ final class PendingWrite implements PendingOperation {
         ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan.replicas());
         // The round limit stops writes from superseding each other forever. Ring changes are finite, so reset it.
         rounds = 0;
-        if (round.restamped() != null) {
-            adoptVersion(round.restamped(), currentPlan);
+        Cell adopted = round.cellToAdopt();
+        if (adopted != null) {
+            nextRound(Reason.RESTAMP, currentPlan, adopted);
         } else if (round.superseding() != null && canRestampEarly()) {
             restamp(round.superseding(), currentPlan);
         } else {
@@ -416,6 +418,7 @@ final class PendingWrite implements PendingOperation {
     }
 
     private void sendToLiveReplicas(ReplicaPlan plan, Cell cell) {
+        state = State.UNSENT;
         round = new WriteRound(plan, cell);
         boolean isPossible = !round.responses.cannotSucceed() || doHintsCount();
         if (!isPossible) {
@@ -434,7 +437,7 @@ final class PendingWrite implements PendingOperation {
 
     private void recheckLiveness() {
         nextRoundTimer = null;
-        if (hasEnded) {
+        if (state == State.ENDED) {
             return;
         }
         if (context.plans().isOutdated(round.plan)) {
@@ -453,12 +456,12 @@ final class PendingWrite implements PendingOperation {
      * if a replica has recovered.
      */
     private void resend() {
-        if (hasEnded) {
+        if (state == State.ENDED) {
             return;
         }
         scheduleResendOrExpiry();
         isResent = true;
-        if (!round.isSent() || nextRoundTimer != null) {
+        if (state != State.SENT) {
             return;
         }
         if (round.hasReplicaRecovered()) {
@@ -469,7 +472,7 @@ final class PendingWrite implements PendingOperation {
     }
 
     private void expire() {
-        if (!hasEnded) {
+        if (state != State.ENDED) {
             trace.timedOut(Action.WRITE, Action.HINT);
             end(new Failed(round.responses.cannotSucceed() ? round.failure() : round.timeout()), true);
         }
@@ -492,7 +495,8 @@ final class PendingWrite implements PendingOperation {
      * @param isExpired whether the deadline has passed, so that late acknowledgements are not awaited
      */
     private void end(Result result, boolean isExpired) {
-        hasEnded = true;
+        boolean wasSent = state != State.UNSENT;
+        state = State.ENDED;
         cancelNextRoundTimer();
         if (hintTimer != null) {
             hintTimer.cancel();
@@ -500,10 +504,10 @@ final class PendingWrite implements PendingOperation {
         if (deadline != null) {
             deadline.cancel();
         }
-        if (result instanceof Failed) {
+        if (result instanceof Failed && !ClientReply.isSuperseded(result)) {
             context.counters().increment(QuorumCounter.WRITES_FAILED);
         }
-        round.finish(isExpired);
+        round.finish(wasSent, isExpired);
         trace.end(result);
     }
 
@@ -523,8 +527,10 @@ final class PendingWrite implements PendingOperation {
         /** Null unless the write is sloppy. */
         private final @Nullable FallbackNodes fallbackNodes;
 
+        /** Null unless a client without a client id may retry the write. */
+        private final @Nullable LegacyRetries legacy;
+
         private long id;
-        private boolean isSent;
         /** Replicas that hold the cell or a newer one. */
         private int holders;
         /** Replicas that rejected the cell with a transient failure and need a hint. */
@@ -548,10 +554,6 @@ final class PendingWrite implements PendingOperation {
         private long rejectionEpoch;
 
         private @Nullable Version superseding;
-        /** Replicas that reported a newer cell or promise. */
-        private int supersededBy;
-
-        private @Nullable Version restamped;
         /** Replicas that no longer know whether they stored this write before their current cell. */
         private int historyUnknown;
 
@@ -566,6 +568,9 @@ final class PendingWrite implements PendingOperation {
             this.cell = cell;
             this.rule = plan.rule(trace.level());
             this.alive = alive;
+            this.legacy = isRetryable() && !origin.hasClientId()
+                    ? new LegacyRetries(context, call, origin, plan, rule)
+                    : null;
             this.fallbackNodes = isSloppy ? new FallbackNodes(plan, trace.level(), context.plans()::isAlive) : null;
             this.responses = new ResponseTracker(plan, rule, possible());
         }
@@ -576,7 +581,6 @@ final class PendingWrite implements PendingOperation {
          */
         void sentInBatch(long requestId, int acknowledged) {
             id = requestId;
-            isSent = true;
             holders = acknowledged;
             for (int left = acknowledged; left != 0; left &= left - 1) {
                 responses.acknowledge(Integer.numberOfTrailingZeros(left));
@@ -603,20 +607,17 @@ final class PendingWrite implements PendingOperation {
             return id;
         }
 
-        boolean isSent() {
-            return isSent;
-        }
-
         /** Returns the highest version that replicas reported above this round's cell, or null. */
         @Nullable
         Version superseding() {
             return superseding;
         }
 
-        /** Returns the version that another coordinator restamped this write with, or null if none is known. */
+        /** Returns the cell of an earlier attempt that another coordinator has restamped, or null. */
         @Nullable
-        Version restamped() {
-            return restamped;
+        Cell cellToAdopt() {
+            Version version = legacy == null ? null : legacy.versionToAdopt();
+            return version == null ? null : call.content().of(version);
         }
 
         boolean isAnyHistoryUnknown() {
@@ -652,29 +653,20 @@ final class PendingWrite implements PendingOperation {
             return unknown != 0 && rule.isMetBy(responses.possible() | unknown, plan);
         }
 
-        /**
-         * Returns the replicas that may have stored an earlier attempt, but cannot confirm it. These are the replicas
-         * without a history and, for a late attempt, the replicas that are down or rejected it. The second group is
-         * ignored if it meets the level alone, as at ONE, or a client whose clock is behind could never succeed.
-         */
+        /** Returns the replicas that may have stored an earlier attempt, but cannot confirm it. */
         private int possibleHolders() {
             int silent = plan.all() & ~responses.possible() & ~holders;
-            return isLate() && !rule.isMetBy(silent, plan) ? historyUnknown | silent : historyUnknown;
+            return legacy == null ? historyUnknown : historyUnknown | legacy.possibleHolders(silent);
         }
 
-        /** Returns whether a quorum has acknowledged the cell or reported a newer one. */
-        boolean hasQuorumReplied() {
-            return rule.isMetBy(responses.acknowledged() | holders, plan);
+        /** Returns the replicas that have acknowledged the cell or reported a newer one. */
+        int replied() {
+            return responses.acknowledged() | holders;
         }
 
-        /** Returns whether {@link #hasQuorumReplied} is true, or outstanding replies can still make it true. */
+        /** Returns whether a quorum has {@link #replied}, or still can. */
         boolean canQuorumReply() {
             return rule.isMetBy(responses.possible() | holders, plan);
-        }
-
-        /** Returns whether every quorum contains a replica that reported a newer cell or promise. */
-        boolean isSupersededInEveryQuorum() {
-            return !rule.isMetBy(plan.all() & ~supersededBy, plan);
         }
 
         /** Returns whether a replica rejected the write because of a ring that this node does not have yet. */
@@ -699,7 +691,6 @@ final class PendingWrite implements PendingOperation {
         // ---- sending
 
         void send() {
-            isSent = true;
             id = context.calls().open(PendingWrite.this);
             sendTo(alive & ~plan.localMask(), trace.reason());
             // The local replica comes last: it may reply synchronously, which may end this round or start the next.
@@ -847,7 +838,9 @@ final class PendingWrite implements PendingOperation {
         }
 
         private void superseded(int index, Version higher) {
-            supersededBy |= 1 << index;
+            if (legacy != null) {
+                legacy.onSuperseded(index);
+            }
             holders |= 1 << index;
             responses.markFailed(index);
             if (superseding == null || higher.isAfter(superseding)) {
@@ -858,10 +851,10 @@ final class PendingWrite implements PendingOperation {
         private void onDuplicateWrite(int index, @Nullable Version version) {
             holders |= 1 << index;
             responses.markFailed(index);
-            if (version == null) {
+            if (version == null || legacy == null) {
                 historyUnknown |= 1 << index;
-            } else if (restamped == null || version.isAfter(restamped)) {
-                restamped = version;
+            } else {
+                legacy.onRestampedElsewhere(version);
             }
         }
 
@@ -948,8 +941,8 @@ final class PendingWrite implements PendingOperation {
          *
          * @param isExpired whether the deadline has already passed
          */
-        void finish(boolean isExpired) {
-            int missing = isSent
+        void finish(boolean wasSent, boolean isExpired) {
+            int missing = wasSent
                     ? plan.all() & ~holders & ~excludedFromHints & ~storedOnFallback & ~hinted & ~plan.localMask()
                     : 0;
             int outstanding = isExpired ? 0 : missing & ((alive & ~rejecting) | awaitingFallback);

@@ -98,9 +98,7 @@ public final class WriteCoordinator {
         long expiresAtMillis = CallLimits.expiry(
                 timeToLiveMillis,
                 cache.timeToLive(),
-                clientOrigin == null
-                        ? context.wallMillis()
-                        : clientOrigin.version().wallMillis());
+                clientOrigin == null ? context.wallMillis() : clientOrigin.startMillis());
         write(
                 Trace.Kind.PUT,
                 request,
@@ -191,6 +189,10 @@ public final class WriteCoordinator {
         Consistency level = clear.level() == null ? cache.writeLevel() : clear.level();
         ClearResult result = new ClearResult(partitions.length, callback);
         for (int partition : partitions) {
+            if (!clear.includes(partition)) {
+                result.add(ClearResult.NOTHING_CLEARED);
+                continue;
+            }
             int first = ring.firstSlot(partition);
             Key key = RangeTombstone.key(cache.name(), first, first + ring.slotsPerPartition() - 1);
             write(
@@ -209,7 +211,7 @@ public final class WriteCoordinator {
                         if (part instanceof Written written) {
                             clearListener.accept(key, written);
                         }
-                        result.add(part);
+                        result.add(partition, part);
                     }));
         }
     }

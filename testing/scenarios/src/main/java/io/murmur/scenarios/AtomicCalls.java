@@ -9,6 +9,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -182,7 +183,10 @@ final class AtomicCalls {
     }
 
     private static Result failed(Failure failure) {
-        return failure.effect() == Effect.NONE ? new NotDone(failure.name()) : new Unknown(failure.name());
+        Version superseding = failure instanceof Failure.Superseded superseded ? superseded.version() : null;
+        return failure.effect() == Effect.NONE
+                ? new NotDone(failure.name(), superseding)
+                : new Unknown(failure.name(), superseding);
     }
 
     private static @Nullable String text(Cell.@Nullable Live cell) {

@@ -660,8 +660,8 @@ final class MurmurProcess implements SimulatedProcess {
             long now = environment.clock().monotonicNanos();
             IdempotencyKey localOrigin = origin == null
                     ? null
-                    : mutant.mutateOrigin(
-                            new IdempotencyKey(origin.version(), now, origin.isRetry(), origin.clientId()));
+                    : mutant.mutateOrigin(new IdempotencyKey(
+                            origin.version(), now, origin.isRetry(), origin.clientId(), origin.startMillis()));
             calls.call(key, action, now + timeout.toNanos(), localOrigin, callback);
         }
     }

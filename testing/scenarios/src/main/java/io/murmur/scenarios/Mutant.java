@@ -3136,6 +3136,44 @@ enum Mutant {
         }
     },
 
+    /** A coordinator restamps a write itself, although its client may retry it with the old version. */
+    RESTAMP_FOR_CLIENT("ClientRestampTest#retriedWriteDoesNotReplaceALaterOne") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return withOrigin(
+                    request, origin -> new IdempotencyKey(origin.version(), origin.sinceNanos(), origin.isRetry()));
+        }
+    },
+
+    /** The TTL of a restamped write counts from its new version. */
+    RESTAMP_EXTENDS_TTL("ClientRestampTest#restampedWriteKeepsItsExpiryTime") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return withOrigin(
+                    request,
+                    origin -> new IdempotencyKey(
+                            origin.version(), origin.sinceNanos(), origin.isRetry(), origin.clientId()));
+        }
+    },
+
+    /** A restamped clear also repeats the partitions in which it has succeeded. */
+    RESTAMP_WHOLE_CLEAR("ClientRestampTest#restampedClearRepeatsExactlyTheSupersededPartitions") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Clear clear ? clear.subset(List.of()) : request;
+        }
+    },
+
+    /** A restamped clear repeats only one of its superseded partitions. */
+    RESTAMP_ONE_PARTITION("ClientRestampTest#restampedClearRepeatsExactlyTheSupersededPartitions") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Clear clear
+                    ? clear.subset(clear.partitions().stream().limit(1).toList())
+                    : request;
+        }
+    },
+
     /** Each retry of a write gets a new version, as if it were a first attempt. */
     RESTAMP_ON_EVERY_RETRY {
         @Override
@@ -3542,6 +3580,24 @@ enum Mutant {
                 .walk(frames -> frames.skip(1L + depth)
                         .limit(1)
                         .anyMatch(frame -> frame.getMethodName().equals(method)));
+    }
+
+    /** Changes the origin of a put, and returns any other request unmodified. */
+    private static ClientRequest withOrigin(ClientRequest request, UnaryOperator<IdempotencyKey> change) {
+        return request instanceof ClientRequest.Put put && put.origin() != null
+                ? new ClientRequest.Put(
+                        put.id(),
+                        put.epoch(),
+                        put.deadlineNanos(),
+                        put.key(),
+                        put.value(),
+                        put.timeToLiveMillis(),
+                        put.level(),
+                        put.sloppy(),
+                        put.traced(),
+                        change.apply(put.origin()),
+                        put.tags())
+                : request;
     }
 
     /** Returns a clock whose monotonic time is an hour behind when {@code method} reads it. */

@@ -31,6 +31,12 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
     private int operationNumber;
     private @Nullable Timer timeoutTimer;
 
+    /** The current version of the operation. Only its replies count. */
+    private @Nullable IdempotencyKey latest;
+
+    /** The number of attempts with that version that had no effect. */
+    private int rejections;
+
     /**
      * An operation to run.
      *
@@ -71,17 +77,44 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
                 ClusterScenario.CLIENT_TIMEOUT, () -> complete(call, number, invokedNanos, new Unknown("no reply")));
         // As with real clients, the version includes the client's ID, because timestamps may collide.
         Version version = stamp(skewMillis, new NodeId(1, name.hashCode()));
-        attempt(new Attempt(call, number, invokedNanos, version, world.clientId(name), timeout), call.coordinator(), 1);
+        IdempotencyKey origin = new IdempotencyKey(version, 0, false, world.clientId(name));
+        firstAttempt(new Attempt(call, number, invokedNanos, origin, timeout), call.coordinator());
     }
 
-    private record Attempt(
-            Call call, int number, long invokedNanos, Version version, long clientId, Duration timeout) {}
+    private void firstAttempt(Attempt attempt, NodeId coordinator) {
+        latest = attempt.origin();
+        rejections = 0;
+        attempt(attempt, coordinator, 1);
+    }
+
+    /** Follows the rules of {@link io.murmur.protocol.WriteAttempts} for a superseded attempt. */
+    private void receive(Attempt attempt, NodeId coordinator, int count, Result result) {
+        if (!attempt.origin().equals(latest) || timeoutTimer == null) {
+            return;
+        }
+        Version superseding = switch (result) {
+            case RegisterOperation.NotDone notDone -> ++rejections == attempts ? notDone.superseding() : null;
+            case Unknown unknown -> count == attempts ? unknown.superseding() : null;
+            case RegisterOperation.Done ignored -> null;
+        };
+        if (superseding == null) {
+            onReply(attempt, count, result);
+            return;
+        }
+        world.count("operations restamped by their clients");
+        IdempotencyKey origin = attempt.origin().restamped(timestampAbove(superseding.timestamp(), skewMillis));
+        firstAttempt(
+                new Attempt(attempt.call(), attempt.number(), attempt.invokedNanos(), origin, attempt.timeout()),
+                coordinator);
+    }
+
+    private record Attempt(Call call, int number, long invokedNanos, IdempotencyKey origin, Duration timeout) {}
 
     private void attempt(Attempt attempt, NodeId coordinator, int count) {
         attempts = count;
         Call call = attempt.call();
         IdempotencyKey origin =
-                isRetrying ? new IdempotencyKey(attempt.version(), 0, count > 1, attempt.clientId()) : null;
+                !isRetrying ? null : count > 1 ? attempt.origin().asRetry() : attempt.origin();
         afterLatency(() -> world.runInProcess(
                 coordinator,
                 process -> process.change(
@@ -89,7 +122,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
                         call.action(),
                         attempt.timeout(),
                         origin,
-                        result -> afterLatency(() -> onReply(attempt, count, result)))));
+                        result -> afterLatency(() -> receive(attempt, coordinator, count, result)))));
         if (isRetrying && count < MAX_ATTEMPTS) {
             world.after(retryDelay(), () -> retry(attempt, count + 1));
         }
@@ -107,7 +140,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
     }
 
     private void retry(Attempt attempt, int count) {
-        if (attempt.number() == operationNumber && timeoutTimer != null) {
+        if (attempt.origin().equals(latest) && timeoutTimer != null) {
             world.count("operations retried");
             attempt(attempt, pick(random, coordinators.get()), count);
         }

@@ -2,9 +2,11 @@ package io.murmur.simulation;
 
 import io.murmur.model.HybridClock;
 import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.WriteAttempts;
 import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -44,32 +46,45 @@ final class RetryingClient extends ClientProcess {
             int retries,
             Predicate<ClientReply.@Nullable Result> isRetried,
             Callback callback) {
-        attempt(
-                requests,
-                new IdempotencyKey(
-                        versions.stamp(),
-                        world.nowNanos(),
-                        false,
-                        world.clientId(environment.id().toString())),
-                retries,
-                isRetried,
-                callback);
+        IdempotencyKey origin = new IdempotencyKey(
+                versions.stamp(),
+                world.nowNanos(),
+                false,
+                world.clientId(environment.id().toString()));
+        long deadlineNanos = world.nowNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
+        WriteAttempts attempts = new WriteAttempts(origin, true, this::timestampAbove);
+        attempt(new Call(requests, attempts, deadlineNanos, isRetried, callback), retries, false);
     }
 
-    private void attempt(
+    private record Call(
             AttemptFactory requests,
-            IdempotencyKey origin,
-            int retries,
+            WriteAttempts attempts,
+            long deadlineNanos,
             Predicate<ClientReply.@Nullable Result> isRetried,
-            Callback callback) {
-        long deadlineNanos = origin.sinceNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
-        Duration timeout = retries > 0 ? RETRY_DELAY : Duration.ofNanos(deadlineNanos - world.nowNanos());
-        send(coordinators.get(), timeout, (id, ignored) -> requests.create(id, deadlineNanos, origin), reply -> {
-            if (retries > 0 && isRetried.test(resultOf(reply)) && world.nowNanos() < deadlineNanos) {
-                IdempotencyKey retry = origin.asRetry();
-                attempt(requests, retry, retries - 1, isRetried, callback);
+            Callback callback) {}
+
+    private long timestampAbove(long timestamp) {
+        versions.observe(new Version(timestamp, environment.id()));
+        return versions.stamp().timestamp();
+    }
+
+    private void attempt(Call call, int retries, boolean wasRetried) {
+        Duration timeout = retries > 0 ? RETRY_DELAY : Duration.ofNanos(call.deadlineNanos() - world.nowNanos());
+        WriteAttempts.Attempt[] sent = new WriteAttempts.Attempt[1];
+        RequestFactory request = (id, ignored) -> {
+            sent[0] = call.attempts().next(origin -> call.requests().create(id, call.deadlineNanos(), origin));
+            return sent[0].request();
+        };
+        send(coordinators.get(), timeout, request, reply -> {
+            ClientReply.Result result =
+                    reply == null ? null : resultOf(call.attempts().onReply(sent[0], reply));
+            boolean hasTimeLeft = world.nowNanos() < call.deadlineNanos();
+            if (hasTimeLeft && call.attempts().canRestamp()) {
+                attempt(call, retries, true);
+            } else if (hasTimeLeft && retries > 0 && call.isRetried().test(result)) {
+                attempt(call, retries - 1, true);
             } else {
-                callback.onDone(resultOf(reply), origin.isRetry());
+                call.callback().onDone(result, wasRetried);
             }
         });
     }

@@ -78,6 +78,12 @@ abstract class ScriptedClient<C, R> {
         return new Version(lastTimestamp, node);
     }
 
+    /** Returns an unused timestamp that is higher than the given one. */
+    final long timestampAbove(long timestamp, long skewMillis) {
+        lastTimestamp = Math.max(lastTimestamp, timestamp + random.nextInt(1 << 10));
+        return stamp(skewMillis, NodeId.GREATEST).timestamp();
+    }
+
     final Duration retryDelay() {
         return Duration.ofMillis(random.nextLong(50, 400));
     }

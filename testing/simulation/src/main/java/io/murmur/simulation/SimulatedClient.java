@@ -6,13 +6,13 @@ import static io.murmur.simulation.ClusterScenario.CLIENT_TIMEOUT;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
-import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.WriteAttempts;
 import io.murmur.simulation.Operation.Failed;
 import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Read;
@@ -20,7 +20,9 @@ import io.murmur.simulation.Operation.Result;
 import io.murmur.simulation.Operation.Written;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +35,14 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
     /** The offset of the client's clock from the simulated time. */
     private final long skewMillis;
 
+    /** The attempts of the current call, by request id. */
+    private final Map<Long, WriteAttempts.Attempt> attempts = new HashMap<>();
+
     private long lastId;
-    private long firstId;
-    private long clientId;
+    private int retriesLeft;
     private long invokedNanos;
     private boolean wasRetried;
-    private @Nullable Version version;
+    private @Nullable WriteAttempts writeAttempts;
     private @Nullable Timer retryTimer;
     private @Nullable SimulatedCall current;
     private @Nullable Timer timeoutTimer;
@@ -61,30 +65,35 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
     @Override
     void invoke(SimulatedCall call) {
         current = call;
-        firstId = lastId + 1;
+        attempts.clear();
+        retriesLeft = isRetrying ? MAX_ATTEMPTS - 1 : 0;
         invokedNanos = world.nowNanos();
         wasRetried = false;
-        clientId = world.clientId(name);
-        version = stamp(skewMillis, call.coordinator());
+        IdempotencyKey origin =
+                new IdempotencyKey(stamp(skewMillis, call.coordinator()), invokedNanos, false, world.clientId(name));
+        writeAttempts = new WriteAttempts(origin, false, timestamp -> timestampAbove(timestamp, skewMillis));
         timeoutTimer = environment.timers().after(CLIENT_TIMEOUT, this::onTimeout);
         send(call, call.coordinator());
     }
 
     private void send(SimulatedCall call, NodeId coordinator) {
+        if (retryTimer != null) {
+            retryTimer.cancel();
+        }
         lastId++;
         long deadlineNanos =
                 environment.clock().monotonicNanos() + CLIENT_TIMEOUT.toNanos() - (world.nowNanos() - invokedNanos);
-        IdempotencyKey origin = new IdempotencyKey(Objects.requireNonNull(version), invokedNanos, wasRetried, clientId);
-        environment.network().send(coordinator, call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
-        if (isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
+        WriteAttempts.Attempt attempt = Objects.requireNonNull(writeAttempts)
+                .next(origin -> call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
+        attempts.put(lastId, attempt);
+        environment.network().send(coordinator, attempt.request());
+        if (retriesLeft > 0) {
             retryTimer = environment.timers().after(retryDelay(), () -> retry(call));
         }
     }
 
     private void retry(SimulatedCall call) {
-        if (retryTimer != null) {
-            retryTimer.cancel();
-        }
+        retriesLeft--;
         wasRetried = true;
         world.count("requests retried");
         List<NodeId> others = coordinators.get().stream()
@@ -109,20 +118,36 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
     }
 
     private void receive(NodeId from, Message message) {
-        if (current == null || message.id() < firstId || message.id() > lastId) {
+        WriteAttempts.Attempt attempt = attempts.remove(message.id());
+        if (current == null || writeAttempts == null || attempt == null) {
             return;
         }
-        List<ClientReply.Result> results = results(message, current);
+        ClientReply reply = (ClientReply) message;
+        if (attempt.request().origin() != null) {
+            reply = message.id() == lastId
+                    ? writeAttempts.onReply(attempt, reply)
+                    : writeAttempts.onLateReply(attempt, reply);
+        }
+        if (reply == null) {
+            return;
+        }
+        if (writeAttempts.canRestamp()) {
+            wasRetried = true;
+            world.count("writes restamped by their clients");
+            send(current, from);
+            return;
+        }
+        List<ClientReply.Result> results = results(reply, current);
         if (results.size() != current.targets().size()) {
             world.violation(new Violation(
                     "a reply matches its request", world.formatter().of(message)));
             return;
         }
         boolean hasFailed = results.stream().anyMatch(ClientReply.Failed.class::isInstance);
-        if (hasFailed && isRetrying && message.id() != lastId) {
+        if (hasFailed && message.id() != lastId) {
             return;
         }
-        if (hasFailed && isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
+        if (hasFailed && retriesLeft > 0) {
             retry(current);
             return;
         }

@@ -76,8 +76,8 @@ public final class BulkOperations {
                 deadline,
                 entry.key(),
                 entry.value(),
-                // The coordinator counts the TTL from the write's version.
-                wireTtl(entry, Objects.requireNonNull(origin).version().wallMillis()),
+                // The coordinator counts the TTL from the write's first version.
+                wireTtl(entry, Objects.requireNonNull(origin).startMillis()),
                 options.wireLevel(),
                 false,
                 false,

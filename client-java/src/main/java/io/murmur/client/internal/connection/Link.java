@@ -8,6 +8,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.WriteAttempts;
 import io.murmur.transport.Connection;
 import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
@@ -50,15 +51,17 @@ public final class Link implements Connection.Listener {
         void replied(Link link, PendingCall call, ClientReply reply);
 
         /** Called for a reply to a request that has since been retried on another node. */
-        void repliedLate(Link link, PendingCall call, ClientReply reply);
+        void repliedLate(PendingCall call, WriteAttempts.@Nullable Attempt attempt, ClientReply reply);
     }
+
+    private record Overdue(PendingCall call, WriteAttempts.@Nullable Attempt attempt) {}
 
     private final Connection connection;
     private final Listener listener;
     private final Map<Long, PendingCall> inFlight = new HashMap<>();
 
     /** Slow requests that were retried on other nodes. Their replies are still accepted. */
-    private final Map<Long, PendingCall> overdue = new HashMap<>();
+    private final Map<Long, Overdue> overdue = new HashMap<>();
 
     /** The highest request id that has received a reply. */
     private long highestRepliedId;
@@ -205,6 +208,7 @@ public final class Link implements Connection.Listener {
             return true;
         }
         if (!connection.send(request)) {
+            call.notSent();
             return false;
         }
         call.sent(this, request, connection.lastWrite(), nowNanos, attemptTimeoutNanos);
@@ -224,7 +228,7 @@ public final class Link implements Connection.Listener {
     void markOverdue(PendingCall call) {
         inFlight.remove(call.id());
         if (!call.isDone()) {
-            overdue.put(call.id(), call);
+            overdue.put(call.id(), new Overdue(call, call.latestAttempt()));
         }
         disconnectIfDrained();
     }
@@ -232,7 +236,7 @@ public final class Link implements Connection.Listener {
     /** Removes the overdue requests that have completed. */
     void sweep() {
         if (!overdue.isEmpty()) {
-            overdue.values().removeIf(PendingCall::isDone);
+            overdue.values().removeIf(late -> late.call().isDone());
         }
     }
 
@@ -278,6 +282,7 @@ public final class Link implements Connection.Listener {
         List<PendingCall> sent = new ArrayList<>();
         List<PendingCall> unsent = new ArrayList<>();
         inFlight.values().forEach(call -> (call.mayHaveBeenSent(connection) ? sent : unsent).add(call));
+        unsent.forEach(PendingCall::notSent);
         inFlight.clear();
         overdue.clear();
         listener.linkLost(this, sent, unsent, reason);
@@ -294,10 +299,10 @@ public final class Link implements Connection.Listener {
                 listener.replied(this, call, reply);
                 disconnectIfDrained();
             } else if (!overdue.isEmpty()) {
-                PendingCall late = overdue.remove(reply.id());
+                Overdue late = overdue.remove(reply.id());
                 if (late != null) {
-                    recordReply(late, reply);
-                    listener.repliedLate(this, late, reply);
+                    recordReply(late.call(), reply);
+                    listener.repliedLate(late.call(), late.attempt(), reply);
                 }
             }
         }

@@ -2,11 +2,11 @@ package io.murmur.client.internal.connection;
 
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.model.Key;
-import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.WriteAttempts;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.transport.Connection;
 import java.util.ArrayList;
@@ -31,6 +31,17 @@ public final class PendingCall {
         ClientRequest request(long id, long epoch, long deadlineNanos, @Nullable IdempotencyKey origin);
     }
 
+    private enum State {
+        /** Not counted against the client's in-flight limit. Internal requests are sent in this state. */
+        CREATED,
+        /** Counted against the limit. */
+        SUBMITTED,
+        /** Succeeded or failed. */
+        DONE
+    }
+
+    private State state = State.CREATED;
+
     /** The routing key; null if any node can handle the request. */
     private final @Nullable Key key;
 
@@ -48,11 +59,11 @@ public final class PendingCall {
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
 
-    /** The write's version, chosen before the first attempt; null for reads. */
-    private @Nullable Version version;
+    /** The versions and results of a write; null for a read, and until the first version is chosen. */
+    private @Nullable WriteAttempts writeAttempts;
 
-    private long clientId;
-    private long startNanos;
+    private WriteAttempts.@Nullable Attempt latestAttempt;
+    private int restamps;
 
     /** The future that must succeed before this request is routed, or null. */
     private @Nullable CompletableFuture<?> prerequisite;
@@ -95,12 +106,6 @@ public final class PendingCall {
 
     /** Whether an earlier request of the same operation has changed data. */
     private boolean isPartlyApplied;
-
-    /** Whether this request counts against the in-flight limit. Internal requests do not. */
-    private boolean isCounted;
-
-    /** Whether the operation has succeeded or failed. */
-    private boolean isDone;
 
     /** The failure to report if no later attempt gets a reply. */
     private @Nullable ClientReply failure;
@@ -285,13 +290,11 @@ public final class PendingCall {
 
     /** Returns whether this is a write whose version has yet to be chosen. */
     boolean needsVersion() {
-        return isWrite && version == null;
+        return isWrite && writeAttempts == null;
     }
 
-    void assignVersion(Version chosen, long client, long nowNanos) {
-        clientId = client;
-        version = chosen;
-        startNanos = nowNanos;
+    void assignVersion(WriteAttempts chosen) {
+        writeAttempts = chosen;
     }
 
     /**
@@ -302,7 +305,7 @@ public final class PendingCall {
         if (mayHaveHappened) {
             return false;
         }
-        version = null;
+        writeAttempts = null;
         return true;
     }
 
@@ -313,12 +316,67 @@ public final class PendingCall {
      */
     public ClientRequest request(long requestId, long epoch, long nodeDeadlineNanos) {
         id = requestId;
-        Version chosen = version;
-        return requestFactory.request(
-                id,
-                epoch,
-                nodeDeadlineNanos,
-                chosen == null ? null : new IdempotencyKey(chosen, startNanos, mayHaveHappened, clientId));
+        if (writeAttempts == null) {
+            return requestFactory.request(id, epoch, nodeDeadlineNanos, null);
+        }
+        latestAttempt = writeAttempts.next(origin -> requestFactory.request(id, epoch, nodeDeadlineNanos, origin));
+        return latestAttempt.request();
+    }
+
+    /** Returns the latest attempt of a write, or null for a read. */
+    WriteAttempts.@Nullable Attempt latestAttempt() {
+        return latestAttempt;
+    }
+
+    /** Records that no node has received the latest attempt. */
+    void notSent() {
+        if (writeAttempts != null && latestAttempt != null) {
+            writeAttempts.onNotSent(latestAttempt);
+        }
+    }
+
+    /** Records the reply to the latest attempt, and returns it combined with the results of earlier attempts. */
+    ClientReply onReply(ClientReply received) {
+        ClientReply all = writeAttempts == null || latestAttempt == null
+                ? received
+                : writeAttempts.onReply(latestAttempt, received);
+        return all instanceof ClientReply.Many many ? merge(many) : all;
+    }
+
+    /**
+     * Records the reply to an earlier attempt, and returns the final reply, or null to keep waiting. Only a success can
+     * be final: one attempt's rejection says nothing about the other attempts.
+     */
+    @Nullable
+    ClientReply onLateReply(WriteAttempts.@Nullable Attempt attempt, ClientReply received) {
+        if (writeAttempts != null && attempt != null) {
+            return writeAttempts.onLateReply(attempt, received);
+        }
+        boolean hasFailed = (received instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed)
+                || (received instanceof ClientReply.Many many
+                        && many.results().stream().anyMatch(ClientReply.Failed.class::isInstance));
+        return hasFailed || isAtomic ? null : received;
+    }
+
+    /** Returns whether the write was superseded, and its next attempt gets a higher version. */
+    boolean canRestamp() {
+        return writeAttempts != null && writeAttempts.canRestamp();
+    }
+
+    /**
+     * Prepares the first attempt with a higher version, for the node that has asked for it. Returns the number of
+     * restamps so far.
+     *
+     * @param timeout the reply to report if no later attempt gets one
+     */
+    int restamp(ClientReply timeout) {
+        if (timeout instanceof ClientReply.One one && mayHaveHappened(one.result())) {
+            markOutcomeUnknown();
+        }
+        failure = timeout;
+        preferred = lastLink;
+        attempts = 0;
+        return ++restamps;
     }
 
     /**
@@ -422,18 +480,18 @@ public final class PendingCall {
 
     /** Counts this request against the client's in-flight limit. */
     void markCounted() {
-        isCounted = true;
+        state = State.SUBMITTED;
     }
 
     /** Marks the operation as done, and returns whether it still counted against the client's in-flight limit. */
     boolean markDone() {
-        boolean wasCounted = isCounted && !isDone;
-        isDone = true;
+        boolean wasCounted = state == State.SUBMITTED;
+        state = State.DONE;
         return wasCounted;
     }
 
     boolean isDone() {
-        return isDone;
+        return state == State.DONE;
     }
 
     boolean isWrite() {
@@ -463,7 +521,7 @@ public final class PendingCall {
      * Merges a multi-key reply with those of earlier attempts, preferring a success for each key, and returns the
      * result.
      */
-    public ClientReply.Many merge(ClientReply.Many latest) {
+    private ClientReply.Many merge(ClientReply.Many latest) {
         if (latest.results().stream().anyMatch(PendingCall::mayHaveHappened)) {
             markOutcomeUnknown();
         }

@@ -9,12 +9,14 @@ import io.murmur.client.RequestTimeoutException;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
-import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.WriteAttempts;
 import io.murmur.transport.ConnectionSettings;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FutureListener;
@@ -35,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Routes each request to a replica of its key. Until the deadline, retries on another node if an attempt fails or is
- * unusually slow. Retries are idempotent, because a write gets its version before it is first sent. Confined to the
- * client's event loop, except for {@link #submit}.
+ * unusually slow. Retries are idempotent, because the client chooses a write's versions ({@link WriteAttempts}).
+ * Confined to the client's event loop, except for {@link #submit}.
  */
 public final class Router implements Link.Listener {
 
@@ -63,6 +65,9 @@ public final class Router implements Link.Listener {
      * stalled.
      */
     private static final int ATTEMPT_TIME_DIVISOR = 3;
+
+    /** A write that is superseded more often backs off. */
+    private static final int MAX_IMMEDIATE_RESTAMPS = 16;
 
     /** The latency of one reply in this many is sampled. */
     private static final int SAMPLE_ONE_IN = 1 << 3;
@@ -289,10 +294,11 @@ public final class Router implements Link.Listener {
         } else {
             Ring ring = known.ring();
             if (call.needsVersion() && ring != null) {
+                Version version =
+                        call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now);
+                IdempotencyKey origin = new IdempotencyKey(version, now, false, versions.clientId(ring));
                 call.assignVersion(
-                        call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now),
-                        versions.clientId(ring),
-                        now);
+                        new WriteAttempts(origin, call.isAtomic(), versions.restamper(clock::monotonicNanos)));
             }
             Link link = links.choose(call, known.ring(), pending.get() > 1, now);
             call.setSendBufferFull(
@@ -365,12 +371,15 @@ public final class Router implements Link.Listener {
         if (call.id() % SAMPLE_ONE_IN == 0 && !call.sharesCoordinator() && !isLongPoll(reply)) {
             latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
         }
-        if (reply instanceof ClientReply.One one && one.result() instanceof Failed failed) {
-            failed(link, call, reply, failed.failure());
-        } else if (reply instanceof ClientReply.Many many) {
+        ClientReply combined = call.onReply(reply);
+        if (call.canRestamp()) {
+            restamp(call, combined);
+        } else if (combined instanceof ClientReply.One one && one.result() instanceof Failed failed) {
+            failed(link, call, combined, failed.failure());
+        } else if (combined instanceof ClientReply.Many many) {
             replied(link, call, many);
         } else {
-            complete(call, reply);
+            complete(call, combined);
         }
         if (reply.epoch() > known.epoch() && !(reply instanceof ClientReply.RingReply)) {
             fetchRing(link);
@@ -381,30 +390,25 @@ public final class Router implements Link.Listener {
         return reply instanceof ClientReply.One one && one.result() instanceof ClientReply.Invalidations;
     }
 
-    /** Accepts a late reply only if it is a success: one attempt's rejection says nothing about the other attempts. */
     @Override
-    public void repliedLate(Link link, PendingCall call, ClientReply reply) {
-        boolean hasFailed = (reply instanceof ClientReply.One one && one.result() instanceof Failed)
-                || (reply instanceof ClientReply.Many many
-                        && many.results().stream().anyMatch(Failed.class::isInstance));
-        if (!hasFailed && !call.isDone() && (!call.isAtomic() || isRecordedChange(reply))) {
-            complete(call, reply);
+    public void repliedLate(PendingCall call, WriteAttempts.@Nullable Attempt attempt, ClientReply reply) {
+        ClientReply success = call.isDone() ? null : call.onLateReply(attempt, reply);
+        if (success != null) {
+            complete(call, success);
         }
     }
 
-    /**
-     * Returns whether a reply reports a change that the replicas have recorded, so that no other attempt is applied.
-     * They cannot repeat a large result, so this may be the only reply with the elements that the change has removed.
-     */
-    private static boolean isRecordedChange(ClientReply reply) {
-        return reply instanceof ClientReply.One one
-                && (one.result() instanceof ClientReply.Committed
-                        || (one.result() instanceof ClientReply.Elements result && result.effect() != KeyEffect.NONE));
+    /** Sends a superseded write with a higher version. Nothing has failed, so this does not count as a retry. */
+    private void restamp(PendingCall call, ClientReply timeout) {
+        if (call.restamp(timeout) <= MAX_IMMEDIATE_RESTAMPS) {
+            route(call);
+        } else {
+            park(call, clock.monotonicNanos() + RetryBackoff.FIRST_NANOS);
+        }
     }
 
-    /** Handles a multi-key reply. If a key failed, the whole request is retried, which is idempotent. */
-    private void replied(Link link, PendingCall call, ClientReply.Many reply) {
-        ClientReply.Many all = call.merge(reply);
+    /** Handles a multi-key reply, and retries the request if a key failed. */
+    private void replied(Link link, PendingCall call, ClientReply.Many all) {
         for (ClientReply.Result result : all.results()) {
             if (result instanceof Failed failed && decidesRetry(call, failed.failure())) {
                 failed(link, call, all, failed.failure());

@@ -4,6 +4,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,16 +33,17 @@ final class VersionGenerator {
     private final RandomGenerator random;
     private final NodeId self;
     private volatile long offsetMillis;
-    private long last;
+    private Sequence sequence;
 
     VersionGenerator(RandomGenerator random) {
         this.random = random;
         this.self = new NodeId(random.nextLong(), random.nextLong());
+        this.sequence = new Sequence();
     }
 
     /** Returns the client id for a write that starts with the given ring. It is 0 before cluster version 6. */
     long clientId(Ring ring) {
-        return ring.version() < ClusterVersion.V6 ? 0 : self.low() | 1;
+        return ring.version() < ClusterVersion.V6 ? 0 : sequence.clientId;
     }
 
     /** Synchronizes with the cluster time that a node has just reported. */
@@ -55,14 +58,12 @@ final class VersionGenerator {
 
     /** Ensures that later versions are higher than the given one. */
     void observe(Version version) {
-        if (version.timestamp() > last) {
-            last = version.timestamp() + random.nextInt(MAX_JITTER);
-        }
+        sequence.observe(version.timestamp());
     }
 
-    /** Discards the last timestamp, after nodes have rejected it as too far in the future. */
+    /** Starts again with a new client id, after nodes have rejected a timestamp as too far in the future. */
     void reset() {
-        last = 0;
+        sequence = new Sequence();
     }
 
     /** Returns a globally unique id for an atomic operation. */
@@ -76,8 +77,34 @@ final class VersionGenerator {
      * @param node the node id that the version carries
      */
     Version next(NodeId node, long nowNanos) {
-        long millis = clusterMillis(nowNanos);
-        last = Math.max(last + 1, millis << COUNTER_BITS | FIRST_CLIENT_COUNTER | random.nextInt(FIRST_CLIENT_COUNTER));
-        return new Version(last, node);
+        return new Version(sequence.next(nowNanos), node);
+    }
+
+    /** Returns a function that generates a timestamp above its argument, for a write with the current client id. */
+    LongUnaryOperator restamper(LongSupplier nowNanos) {
+        Sequence current = sequence;
+        return timestamp -> {
+            current.observe(timestamp);
+            return current.next(nowNanos.getAsLong());
+        };
+    }
+
+    /** The timestamps of one client id. They never decrease, because nodes use them to order the client's writes. */
+    private final class Sequence {
+        private final long clientId = random.nextLong() | 1;
+        private long last;
+
+        void observe(long timestamp) {
+            if (timestamp > last) {
+                last = timestamp + random.nextInt(MAX_JITTER);
+            }
+        }
+
+        long next(long nowNanos) {
+            long millis = clusterMillis(nowNanos);
+            last = Math.max(
+                    last + 1, millis << COUNTER_BITS | FIRST_CLIENT_COUNTER | random.nextInt(FIRST_CLIENT_COUNTER));
+            return last;
+        }
     }
 }

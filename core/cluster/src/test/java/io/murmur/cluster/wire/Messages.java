@@ -288,9 +288,16 @@ final class Messages {
                 Combinators.combine(longs(), longs(), deadlines()).as(ClientRequest.GetRing::new));
         kinds.put(
                 ClientRequest.Clear.class,
-                Combinators.combine(longs(), longs(), deadlines(), keys(), origins(), levelsOrQuorum())
-                        .as((id, epoch, deadline, key, origin, level) ->
-                                new ClientRequest.Clear(id, epoch, deadline, key.cache(), origin, level)));
+                Combinators.combine(
+                                longs(), longs(), deadlines(), keys(), origins(), levelsOrQuorum(), partitionsToClear())
+                        .as((id, epoch, deadline, key, origin, level, partitions) -> new ClientRequest.Clear(
+                                id,
+                                epoch,
+                                deadline,
+                                key.cache(),
+                                origin,
+                                level,
+                                origin != null && origin.hasClientId() ? partitions : List.of())));
         kinds.put(
                 ClientRequest.ManageCache.class,
                 Combinators.combine(
@@ -565,6 +572,10 @@ final class Messages {
         return kinds;
     }
 
+    private static Arbitrary<List<Integer>> partitionsToClear() {
+        return Arbitraries.of(List.of(), List.of(0), List.of(3, 200, 16_383));
+    }
+
     /** Generates origins that are up to 30 minutes old. */
     private static Arbitrary<IdempotencyKey> namedOrigins() {
         return Combinators.combine(
@@ -572,8 +583,12 @@ final class Messages {
                         Arbitraries.integers().between(0, 1_800_000_000),
                         booleans(),
                         Arbitraries.oneOf(Arbitraries.just(0L), longs()))
-                .as((version, ageMicros, again, clientId) ->
-                        new IdempotencyKey(version, NOW_NANOS - 1000L * ageMicros, again, clientId));
+                .as((version, ageMicros, again, clientId) -> new IdempotencyKey(
+                        version,
+                        NOW_NANOS - 1000L * ageMicros,
+                        again,
+                        clientId,
+                        Math.max(0, version.wallMillis() - (clientId == 0 ? 0 : ageMicros % 1000))));
     }
 
     private static Arbitrary<@Nullable IdempotencyKey> origins() {
@@ -1107,7 +1122,7 @@ final class Messages {
         kinds.put(Failure.CacheFull.class, keys().map(key -> new Failure.CacheFull(key.cache())));
         kinds.put(
                 Failure.Superseded.class,
-                Combinators.combine(versions(), effects).as(Failure.Superseded::new));
+                Combinators.combine(versions(), effects, partitionsToClear()).as(Failure.Superseded::new));
         return kinds;
     }
 

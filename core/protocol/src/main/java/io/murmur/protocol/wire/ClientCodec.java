@@ -10,6 +10,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.ManageCache.Action;
 import io.murmur.protocol.ClientRequest.TransferStep;
+import io.murmur.protocol.IdempotencyKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -159,6 +160,9 @@ final class ClientCodec {
             CellCodec.writeCache(out, m.cache());
             header.writeOrigin(out, m.origin(), null);
             FieldCodec.writeLevel(out, m.level());
+            if (m.origin() != null && m.origin().hasClientId()) {
+                FieldCodec.writePartitions(out, m.partitions());
+            }
         } else if (request instanceof ClientRequest.ManageCache m) {
             header.writeRequest(out, MANAGE_CACHE, m);
             out.writeByte(ACTIONS.indexOf(m.action()));
@@ -330,14 +334,13 @@ final class ClientCodec {
                         TagCodec.readTag(in),
                         in.readVarint(),
                         FieldCodec.readLevel(in));
-            case CLEAR ->
-                new ClientRequest.Clear(
-                        id,
-                        epoch,
-                        deadline,
-                        CellCodec.readCache(in),
-                        header.readOrigin(in, null),
-                        FieldCodec.readLevel(in));
+            case CLEAR -> {
+                String cache = CellCodec.readCache(in);
+                IdempotencyKey origin = header.readOrigin(in, null);
+                ClientRequest.Clear clear =
+                        new ClientRequest.Clear(id, epoch, deadline, cache, origin, FieldCodec.readLevel(in));
+                yield origin != null && origin.hasClientId() ? clear.subset(FieldCodec.readPartitions(in)) : clear;
+            }
             case MANAGE_CACHE ->
                 new ClientRequest.ManageCache(
                         id,

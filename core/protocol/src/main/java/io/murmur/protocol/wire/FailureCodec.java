@@ -45,6 +45,7 @@ public final class FailureCodec {
             out.writeByte(9);
             CellCodec.writeVersion(out, f.version());
             writeEffect(out, f.effect());
+            FieldCodec.writePartitions(out, f.partitions());
         } else {
             throw new IllegalStateException("unknown failure type: " + failure);
         }
@@ -64,7 +65,7 @@ public final class FailureCodec {
             case 6 -> new Failure.BadRequest(in.readText(FieldCodec.MAX_DETAIL_BYTES));
             case 7 -> new Failure.Forbidden(in.readText(FieldCodec.MAX_DETAIL_BYTES));
             case 8 -> new Failure.CacheFull(CellCodec.readCache(in));
-            case 9 -> new Failure.Superseded(CellCodec.readVersion(in), readEffect(in));
+            case 9 -> new Failure.Superseded(CellCodec.readVersion(in), readEffect(in), FieldCodec.readPartitions(in));
             default -> throw new MalformedException("unknown kind of failure: " + kind);
         };
     }

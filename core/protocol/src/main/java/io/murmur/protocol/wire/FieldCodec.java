@@ -2,6 +2,7 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.Limits;
+import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.model.ring.VersionRange;
 import java.util.ArrayList;
@@ -105,6 +106,21 @@ public final class FieldCodec {
             all.add(elementReader.apply(in));
         }
         return List.copyOf(all);
+    }
+
+    static void writePartitions(WireWriter out, List<Integer> partitions) {
+        out.writeCount(partitions.size(), Slots.COUNT);
+        partitions.forEach(partition -> out.writeCount(partition, Slots.COUNT - 1));
+    }
+
+    static List<Integer> readPartitions(WireReader in) {
+        List<Integer> partitions = readList(in, Slots.COUNT, element -> element.readCount(Slots.COUNT - 1));
+        for (int i = 1; i < partitions.size(); i++) {
+            if (partitions.get(i - 1) >= partitions.get(i)) {
+                throw new MalformedException("partitions are not in ascending order");
+            }
+        }
+        return partitions;
     }
 
     public static void writeVersions(WireWriter out, VersionRange versions) {

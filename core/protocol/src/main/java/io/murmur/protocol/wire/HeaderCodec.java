@@ -63,6 +63,7 @@ public final class HeaderCodec {
         out.writeCount(clamped(ageMicros), MAX_DURATION_MICROS);
         if (origin.hasClientId()) {
             out.writeLong(origin.clientId());
+            out.writeVarint(origin.version().wallMillis() - origin.startMillis());
         }
     }
 
@@ -79,12 +80,16 @@ public final class HeaderCodec {
         }
         Version version = isFirst && cell != null ? cell : CellCodec.readVersion(in);
         long sinceNanos = nanos.getAsLong() - in.readCount(MAX_DURATION_MICROS) * 1000L;
-        boolean hasClientId = (flags & ORIGIN_CLIENT_ID) != 0;
-        long clientId = hasClientId ? in.readLong() : 0;
-        if (hasClientId && clientId == 0) {
-            throw new MalformedException("a client id must not be 0");
+        boolean isRetry = (flags & ORIGIN_RETRY) != 0;
+        if ((flags & ORIGIN_CLIENT_ID) == 0) {
+            return new IdempotencyKey(version, sinceNanos, isRetry);
         }
-        return new IdempotencyKey(version, sinceNanos, (flags & ORIGIN_RETRY) != 0, clientId);
+        long clientId = in.readLong();
+        long startMillis = version.wallMillis() - in.readVarint();
+        if (clientId == 0 || startMillis < 0 || startMillis > version.wallMillis()) {
+            throw new MalformedException("invalid client id or start time in an origin");
+        }
+        return new IdempotencyKey(version, sinceNanos, isRetry, clientId, startMillis);
     }
 
     public void writeRequest(WireWriter out, int type, Message.Request request) {

@@ -62,9 +62,7 @@ record CompletionRecord(Key key, long sequence, long lastRunMillis) {
         return new CompletionRecord(
                 Key.inSlot(CACHE, KeyKind.DECISION, slot, name),
                 id.sequence(),
-                origin.version().wallMillis()
-                        + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS)
-                        + 2 * maxClockDrift.toMillis());
+                origin.startMillis() + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + 2 * maxClockDrift.toMillis());
     }
 
     /** Returns the result of an attempt that must not run, or null if it may. */

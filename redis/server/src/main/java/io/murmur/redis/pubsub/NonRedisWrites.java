@@ -77,7 +77,7 @@ public final class NonRedisWrites {
         };
     }
 
-    /** Includes the values of a plain write, because two clients can choose the same version for those. */
+    /** Includes the client id or else the values, because two clients can choose the same version for a plain write. */
     private static @Nullable Long writeId(@Nullable IdempotencyKey origin, Stream<TypedValue> values) {
         if (origin == null) {
             return null;
@@ -88,7 +88,11 @@ public final class NonRedisWrites {
                 .putLong(version.timestamp())
                 .putLong(version.node().high())
                 .putLong(version.node().low());
-        values.forEach(value -> hasher.putInt(Arrays.hashCode(value.bytes())));
+        if (origin.hasClientId()) {
+            hasher.putLong(origin.clientId());
+        } else {
+            values.forEach(value -> hasher.putInt(Arrays.hashCode(value.bytes())));
+        }
         return hasher.hash().asLong();
     }
 

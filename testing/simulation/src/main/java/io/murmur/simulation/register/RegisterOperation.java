@@ -1,5 +1,6 @@
 package io.murmur.simulation.register;
 
+import io.murmur.model.Version;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +20,27 @@ public record RegisterOperation(
     /** The operation took effect between its invocation and its completion, and returned the given value. */
     public record Done(@Nullable String returnValue) implements Result {}
 
-    /** The operation failed and will never take effect. */
-    public record NotDone(String reason) implements Result {}
+    /**
+     * The operation failed and will never take effect.
+     *
+     * @param superseding the version that the next attempt must exceed, or null
+     */
+    public record NotDone(String reason, @Nullable Version superseding) implements Result {
+        public NotDone(String reason) {
+            this(reason, null);
+        }
+    }
 
-    /** The operation may take effect at any time after its invocation, or never. */
-    public record Unknown(String reason) implements Result {}
+    /**
+     * The operation may take effect at any time after its invocation, or never.
+     *
+     * @param superseding the version that the next attempt must exceed, or null
+     */
+    public record Unknown(String reason, @Nullable Version superseding) implements Result {
+        public Unknown(String reason) {
+            this(reason, null);
+        }
+    }
 
     boolean isDone() {
         return result instanceof Done;
