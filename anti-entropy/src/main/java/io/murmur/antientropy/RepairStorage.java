@@ -32,8 +32,7 @@ public record RepairStorage(
      * node has acknowledged.
      */
     void write(Key key, Cell cell, Consumer<Storage.WriteOutcome> callback) {
-        promises.beforeWrite(key, cell.version());
-        storage.write(key, cell, Durability.FSYNC, callback);
+        storage.write(key, promises.beforeWrite(key, cell), Durability.FSYNC, callback);
     }
 
     /**
@@ -41,8 +40,7 @@ public record RepairStorage(
      * local boundary applies only to caches that this node already replicated.
      */
     void writeForCatchUp(Key key, Cell cell, Consumer<Storage.WriteOutcome> callback) {
-        promises.beforeWrite(key, cell.version());
-        rebuild.write(key, cell, callback);
+        rebuild.write(key, promises.beforeWrite(key, cell), callback);
     }
 
     /** Scans a slot range, including the cells that remain in damaged slots. */

@@ -1,8 +1,8 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.PaxosPromises;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -41,7 +41,8 @@ final class FakePromises implements PaxosPromises {
     }
 
     @Override
-    public void beforeWrite(Key key, Version version) {
+    public Cell beforeWrite(Key key, Cell cell) {
         writing.add(key);
+        return cell;
     }
 }

@@ -539,8 +539,7 @@ final class RingChangeSimulation {
                 read.add(source.id);
             }
             held.forEach((key, cell) -> {
-                node.shard.promises().beforeWrite(key, cell.version());
-                node.storage.write(key, cell, Durability.FSYNC, outcome -> {
+                node.storage.write(key, node.shard.promises().beforeWrite(key, cell), Durability.FSYNC, outcome -> {
                     if (--missing[0] == 0) {
                         read.add(source.id);
                     }

@@ -1,7 +1,7 @@
 package io.murmur.cluster;
 
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.Version;
 import java.util.function.Consumer;
 
 /**
@@ -34,6 +34,8 @@ public interface PaxosPromises {
     /**
      * Notifies the Paxos acceptor of a write that bypasses the coordinator, such as one from repair. Call it before
      * writing the cell.
+     *
+     * @return the cell to write, with its {@link Cell#isUnsettled} flag for this replica
      */
-    void beforeWrite(Key key, Version version);
+    Cell beforeWrite(Key key, Cell cell);
 }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Reads respect arrival order.</b> A read waits for and sees all earlier writes of its key, except rejected ones.
  *
+ * <p><b>A cell keeps its {@link Cell#isUnsettled} flag</b>, even across a restart. An unsettled duplicate does not
+ * change a settled cell. A settled duplicate may or may not clear the flag.
+ *
  * <p><b>A clear is also a cell.</b> Once a {@link io.murmur.model.RangeTombstone} is visible, the cells it covers are
  * hidden from reads, scans and writes. Reading such a key returns a tombstone with the range tombstone's version.
  *

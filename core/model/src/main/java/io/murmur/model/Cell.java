@@ -1,5 +1,6 @@
 package io.murmur.model;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,16 @@ public sealed interface Cell {
         return !lastChange().equals(version());
     }
 
+    /**
+     * Returns whether the local replica stored this copy after it may have promised a higher Paxos ballot (decision
+     * 0017). Only the replica's storage keeps this flag. Messages, digests, {@link #compare} and {@code equals} ignore
+     * it.
+     */
+    boolean isUnsettled();
+
+    /** Returns this cell with the given {@link #isUnsettled} flag. */
+    Cell withUnsettled(boolean flag);
+
     /** Returns the approximate size of this cell in memory, in bytes. */
     int weightBytes();
 
@@ -41,7 +52,12 @@ public sealed interface Cell {
      * @param expiresAtMillis the expiry time in milliseconds since the Unix epoch, fixed by the coordinator, or
      *     {@link #NEVER}
      */
-    record Live(Version version, long expiresAtMillis, TypedValue value, Version lastChange) implements Cell {
+    record Live(Version version, long expiresAtMillis, TypedValue value, Version lastChange, boolean isUnsettled)
+            implements Cell {
+
+        public Live(Version version, long expiresAtMillis, TypedValue value, Version lastChange) {
+            this(version, expiresAtMillis, value, lastChange, false);
+        }
 
         /** Creates the cell for an ordinary write, as opposed to an internal rewrite. */
         public Live(Version version, long expiresAtMillis, TypedValue value) {
@@ -50,7 +66,12 @@ public sealed interface Cell {
 
         /** Returns this cell with another value. */
         public Live withValue(TypedValue newValue) {
-            return new Live(version, expiresAtMillis, newValue, lastChange);
+            return new Live(version, expiresAtMillis, newValue, lastChange, isUnsettled);
+        }
+
+        @Override
+        public Live withUnsettled(boolean flag) {
+            return flag == isUnsettled ? this : new Live(version, expiresAtMillis, value, lastChange, flag);
         }
 
         /** Returns the kind of the value. */
@@ -69,6 +90,20 @@ public sealed interface Cell {
         }
 
         @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Live that
+                    && version.equals(that.version)
+                    && expiresAtMillis == that.expiresAtMillis
+                    && value.equals(that.value)
+                    && lastChange.equals(that.lastChange);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(version, value);
+        }
+
+        @Override
         public String toString() {
             return "Live[" + version + ", " + value + (expiresAtMillis == NEVER ? "" : ", expires " + expiresAtMillis)
                     + "]";
@@ -76,7 +111,11 @@ public sealed interface Cell {
     }
 
     /** A deletion marker, stored so that a delayed older write cannot resurrect the key. */
-    record Tombstone(Version version, Version lastChange) implements Cell {
+    record Tombstone(Version version, Version lastChange, boolean isUnsettled) implements Cell {
+
+        public Tombstone(Version version, Version lastChange) {
+            this(version, lastChange, false);
+        }
 
         /** Creates the tombstone for an ordinary deletion, as opposed to an internal rewrite. */
         public Tombstone(Version version) {
@@ -86,6 +125,23 @@ public sealed interface Cell {
         @Override
         public int weightBytes() {
             return 64;
+        }
+
+        @Override
+        public Tombstone withUnsettled(boolean flag) {
+            return flag == isUnsettled ? this : new Tombstone(version, lastChange, flag);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Tombstone that
+                    && version.equals(that.version)
+                    && lastChange.equals(that.lastChange);
+        }
+
+        @Override
+        public int hashCode() {
+            return version.hashCode();
         }
     }
 
@@ -97,9 +153,10 @@ public sealed interface Cell {
         return b == null ? a : mergePresent(a, b);
     }
 
-    /** Returns the newer of two non-null cells. */
+    /** Returns the newer of two non-null cells. Of two copies of one cell, prefers the settled one. */
     static Cell mergePresent(Cell a, Cell b) {
-        return compare(a, b) >= 0 ? a : b;
+        int order = compare(a, b);
+        return order > 0 || (order == 0 && (!a.isUnsettled() || b.isUnsettled())) ? a : b;
     }
 
     /** Compares cells in the total order that {@link #merge} uses. */

@@ -29,7 +29,11 @@ public final class ExpiredStub {
                 .putInt(Digest.of(expired).checksum())
                 .array();
         return new Cell.Live(
-                expired.version(), EXPIRY, new TypedValue(TypedValue.Kind.EXPIRED_STUB, bytes), expired.lastChange());
+                expired.version(),
+                EXPIRY,
+                new TypedValue(TypedValue.Kind.EXPIRED_STUB, bytes),
+                expired.lastChange(),
+                expired.isUnsettled());
     }
 
     /** Returns whether a cell is a stub. */

@@ -9,6 +9,9 @@ public final class SystemCache {
 
     private static final char SUFFIX = '+';
 
+    /** The length of a page's key: a hash tag, a prefix and the page's name. */
+    private static final int PAGE_KEY_BYTES = 36;
+
     private SystemCache() {}
 
     /** Returns the name of a cache's system cache. A system cache is its own system cache. */
@@ -25,6 +28,11 @@ public final class SystemCache {
     /** Returns whether the name is that of a system cache. */
     public static boolean is(String cache) {
         return !cache.isEmpty() && cache.charAt(cache.length() - 1) == SUFFIX;
+    }
+
+    /** Returns whether a key belongs to an immutable page of a collection or a large string. */
+    public static boolean isPage(Key key) {
+        return key.bytes().length == PAGE_KEY_BYTES && is(key.cache()) && key.isEntry();
     }
 
     /** Returns the name of a system cache's parent, and any other name unchanged. */

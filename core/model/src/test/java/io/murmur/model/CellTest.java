@@ -56,6 +56,19 @@ class CellTest {
         assertThat(Cell.merge(merged, b)).isEqualTo(merged);
     }
 
+    @Property(seed = "41")
+    void unsettledFlagOnlyBreaksTies(@ForAll("cells") Cell settled) {
+        Cell flagged = settled.withUnsettled(true);
+
+        assertThat(flagged).isEqualTo(settled).hasSameHashCodeAs(settled);
+        assertThat(Digest.of(flagged)).isEqualTo(Digest.of(settled));
+        assertThat(Cell.merge(flagged, settled)).isSameAs(settled);
+        assertThat(Cell.merge(settled, flagged)).isSameAs(settled);
+        if (flagged instanceof Live live) {
+            assertThat(ExpiredStub.of(live).isUnsettled()).isTrue();
+        }
+    }
+
     @Property(seed = "4")
     void mergeWithNullReturnsOtherCell(@ForAll("cells") Cell a) {
         assertThat(Cell.merge(a, null)).isEqualTo(a);

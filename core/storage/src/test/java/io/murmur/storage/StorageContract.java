@@ -138,6 +138,38 @@ public abstract class StorageContract {
     }
 
     @Test
+    void keepsUnsettledFlagsAndIgnoresUnsettledDuplicates() throws Exception {
+        List<Cell> cells = new ArrayList<>();
+        for (int index = 0; index < 20; index++) {
+            // Covers packed, unpacked and split values.
+            int length = index == 2 ? 70_000 : index == 4 ? 3_000 : 10;
+            Cell cell = index % 5 == 0 ? tombstone(index + 1) : live(index + 1, length);
+            cells.add(cell.withUnsettled(index % 2 == 0));
+            write(key(index), tombstone(0).withUnsettled(index % 2 != 0));
+            write(key(index), cells.getLast());
+        }
+        assertStoredWithFlags(cells);
+        bench().restart();
+        assertStoredWithFlags(cells);
+
+        bench().restart();
+        for (int index = 0; index < cells.size(); index++) {
+            write(key(index), cells.get(index).withUnsettled(true));
+        }
+
+        assertStoredWithFlags(cells);
+        bench().restart();
+        assertStoredWithFlags(cells);
+    }
+
+    private void assertStoredWithFlags(List<Cell> cells) {
+        for (int index = 0; index < cells.size(); index++) {
+            Cell cell = cells.get(index);
+            assertThat(read(key(index))).isEqualTo(cell).returns(cell.isUnsettled(), Cell::isUnsettled);
+        }
+    }
+
+    @Test
     void promiseCompletesAfterEarlierWritesAreVisible() {
         CompletableFuture<ReadOutcome> seen = bench().start((storage, callback) -> {
             storage.write(key(1), live(1, 10), Durability.INTERVAL, merged -> {});

@@ -5,6 +5,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
@@ -38,6 +39,15 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
     /** A read waits for an earlier atomic operation for at most its remaining time divided by this number. */
     private static final int START_DELAY_DIVISOR = 2;
 
+    /**
+     * One in this many reads that needed another replica's settled copy rewrites the cell. After a node has joined, hot
+     * keys thus return to one round trip, and reading each key once causes few writes.
+     */
+    private static final int READS_PER_REWRITE = 16;
+
+    /** The time by which a settled copy may be overdue before the read uses Paxos, which usually writes. */
+    private static final Duration MIN_FALLBACK_DELAY = Duration.ofMillis(10);
+
     private final ReadCall call;
     private final CallContext context;
     private final ReplicaPlan plan;
@@ -61,6 +71,9 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
     private boolean ended;
     private @Nullable Failure rejection;
     private @Nullable Timer deadline;
+
+    /** Limits the wait for settled copies; null unless this read has requested them. */
+    private @Nullable Timer paxosFallback;
 
     PendingRead(ReadCall call) {
         this.call = call;
@@ -342,9 +355,12 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         responses.compareWith(newest);
         int equal = responses.equal() & replied;
         int older = responses.older() & replied;
-        if (call.trace().level().isSerial() ? !canSkipPaxos(newest, equal) : isUnsettled(equal)) {
-            close();
-            call.readThroughPaxos();
+        if (call.trace().level().isSerial() && !canSkipPaxos(newest, equal)) {
+            readThroughPaxos();
+            return;
+        }
+        if (isUnsettled(equal)) {
+            findSettledCopies(equal & ~responses.unsettled());
             return;
         }
         if (rule.isMetBy(equal, plan)) {
@@ -369,6 +385,31 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         requestCells(possiblyNewer, Reason.DISAGREEMENT);
     }
 
+    /**
+     * Asks the remaining replicas whether the cell is settled, because all cells that a new replica has copied are
+     * unsettled there. Uses Paxos if they cannot complete a quorum or are slow.
+     *
+     * @param settled the replicas that have reported a settled copy
+     */
+    private void findSettledCopies(int settled) {
+        int remaining = plan.all() & ~failed & ~responses.all();
+        if (!rule.isMetBy(settled | remaining, plan)
+                || context.environment().ring().current().version() < ClusterVersion.V6) {
+            readThroughPaxos();
+        } else if (paxosFallback == null) {
+            Duration delay = Duration.ofNanos(context.plans().hedgeDelayNanos(plan, remaining));
+            paxosFallback = context.timers().after(delay.plus(MIN_FALLBACK_DELAY), this::readThroughPaxos);
+            for (int left = remaining & ~contacted; left != 0 && !ended; left &= left - 1) {
+                requestDigest(Integer.numberOfTrailingZeros(left));
+            }
+        }
+    }
+
+    private void readThroughPaxos() {
+        close();
+        call.readThroughPaxos();
+    }
+
     /** Returns whether a SERIAL read can skip Paxos: the cell is settled on a quorum and has not just expired. */
     private boolean canSkipPaxos(@Nullable Cell found, int holders) {
         long now = context.wallMillis();
@@ -377,9 +418,8 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
     }
 
     /**
-     * Returns whether an atomic operation in flight may miss the cell that this read would return. Only SERIAL requires
-     * proof that a cell is settled: replicas lose that state on restart, so every read of an old value would become a
-     * write.
+     * Returns whether an atomic operation in flight may miss the cell that this read would return. Unlike a SERIAL read,
+     * this counts a {@link PeerReply.SettledState#FORGOTTEN} cell as settled.
      */
     private boolean isUnsettled(int holders) {
         return (holders & responses.unsettled()) != 0
@@ -401,6 +441,9 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
             call.repair(older, context.calls().nextId(), cell, Reason.DISAGREEMENT);
         }
         call.complete(cell, holders);
+        if (paxosFallback != null && context.environment().random().nextInt(READS_PER_REWRITE) == 0) {
+            call.rewriteInBackground();
+        }
         int others = call.isSampled() ? context.plans().alive(plan) & ~contacted : 0;
         if (call.countsAsAccess()) {
             context.accessListener().onReplicasRead(call.trace().key(), cell, plan, contacted | others);
@@ -452,6 +495,9 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         context.calls().close(id);
         if (deadline != null) {
             deadline.cancel();
+        }
+        if (paxosFallback != null) {
+            paxosFallback.cancel();
         }
         hedge.cancel();
     }

@@ -1,11 +1,13 @@
 package io.murmur.quorum.read;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
@@ -18,6 +20,7 @@ import io.murmur.quorum.call.TraceRecorder;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.paxos.CasCall;
+import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
@@ -40,6 +43,18 @@ final class ReadCall {
 
         @Override
         public boolean isRead() {
+            return true;
+        }
+    };
+
+    private static final UpdateFunction<Boolean> REWRITE = new UpdateFunction<>() {
+        @Override
+        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
+            return new Update.Keep<>(true);
+        }
+
+        @Override
+        public boolean isFence() {
             return true;
         }
     };
@@ -289,6 +304,18 @@ final class ReadCall {
                             }
                         },
                         null);
+    }
+
+    /** Accepts the key's value again in the background, which settles it on all replicas. */
+    void rewriteInBackground() {
+        CasCoordinator atomics = shared.atomics();
+        Key key = trace.key();
+        if (!atomics.isChanging(key)) {
+            long now = context.now();
+            Consistency level = atomics.readLevel(key, plan);
+            atomics.update(
+                    key, level, now, now + shared.timeoutNanos(), REWRITE, null, Requester.INTERNAL, outcome -> {});
+        }
     }
 
     /** Starts the read again after overloaded replicas have rejected it. */

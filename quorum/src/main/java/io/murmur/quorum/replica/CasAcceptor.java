@@ -15,7 +15,9 @@ import io.murmur.model.KeyHash;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
+import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.IdempotencyKey;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +36,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cell is <i>settled</i> on this replica if no higher ballot had been promised when it was written, so every
  * proposer with a higher ballot sees this cell or a newer one. A cell that arrives below a promise is still stored, so
- * that replicas converge. However, the proposer has not seen it, so it does not count towards any quorum. The promise
- * records the highest such version.
+ * that replicas converge. However, the proposer has not seen it, so it does not count towards any quorum. It is stored
+ * with the {@link Cell#isUnsettled} flag. For clears and pages, and before cluster version 6, the promise records the
+ * highest such version instead.
  *
  * <p>Promises are in memory, and are retired once the key holds a cell at least as high as the ballot. Promises lost to
  * a restart or to eviction are covered by each slot's <i>floor</i>: a timestamp up to which every ballot counts as
- * promised and no cell counts as settled. {@link PromiseBound} persists the floor that applies after a restart.
+ * promised. {@link PromiseBound} persists the floor that applies after a restart.
  */
 public final class CasAcceptor implements PaxosPromises {
 
@@ -60,6 +64,7 @@ public final class CasAcceptor implements PaxosPromises {
 
     private final HybridClock clock;
     private final Storage storage;
+    private final IntSupplier clusterVersion;
     private final long initialFloor;
     /** The floor of each slot; null while all slots have the initial floor. */
     private long @Nullable [] floors;
@@ -145,10 +150,16 @@ public final class CasAcceptor implements PaxosPromises {
      * @param greatestTimestamp the highest timestamp that this node's storage has ever held or promised
      * @param greatestPromise the highest ballot timestamp that may have been promised before this node started
      */
-    CasAcceptor(HybridClock clock, Storage storage, long greatestTimestamp, long greatestPromise) {
+    CasAcceptor(
+            HybridClock clock,
+            Storage storage,
+            IntSupplier clusterVersion,
+            long greatestTimestamp,
+            long greatestPromise) {
         this.latest = new SlotMaximums(greatestTimestamp);
         this.clock = clock;
         this.storage = storage;
+        this.clusterVersion = clusterVersion;
         this.initialFloor = greatestPromise;
         this.highestPromise = greatestPromise;
     }
@@ -323,7 +334,24 @@ public final class CasAcceptor implements PaxosPromises {
     }
 
     @Override
-    public void beforeWrite(Key key, Version version) {
+    public Cell beforeWrite(Key key, Cell cell) {
+        boolean isUnsettled = preemptingBallot(key, cell.version()) != null && usesUnsettledFlag(key);
+        if (!isUnsettled) {
+            recordInPromises(key, cell.version());
+        }
+        return cell.withUnsettled(isUnsettled);
+    }
+
+    /**
+     * Returns whether a key's unsettled cells are flagged. A page never changes, so any copy is correct. A flag on a
+     * range tombstone would make the read of every key that it covers a write.
+     */
+    private boolean usesUnsettledFlag(Key key) {
+        return !RangeTombstone.isKey(key) && !SystemCache.isPage(key) && clusterVersion.getAsInt() >= ClusterVersion.V6;
+    }
+
+    /** Records a write in the promises whose proposers may miss it. */
+    private void recordInPromises(Key key, Version version) {
         if (!RangeTombstone.isKey(key)) {
             Promise promise = promises.isEmpty() ? null : promises.get(key);
             if (promise != null && promise.isHighestUnsettled(version)) {
@@ -378,11 +406,15 @@ public final class CasAcceptor implements PaxosPromises {
         boolean isEvictedSince = promise != null
                 && promise.evictionsBefore != evictions[key.slot()]
                 && cell.version().isSynthetic();
-        if (isEvictedSince || (unsettled != null && !cell.version().isAfter(unsettled))) {
+        if (cell.isUnsettled()
+                || isEvictedSince
+                || (unsettled != null && !cell.version().isAfter(unsettled))) {
             return SettledState.UNSETTLED;
         }
         long floor = floor(key.slot());
-        return floor == 0 || Long.compareUnsigned(cell.version().timestamp(), floor) > 0
+        boolean isAboveFloor = floor == 0 || Long.compareUnsigned(cell.version().timestamp(), floor) > 0;
+        // A tombstone that is not a rewrite may stand for a range tombstone, which has no flag.
+        return isAboveFloor || ((cell instanceof Cell.Live || cell.isRewrite()) && usesUnsettledFlag(key))
                 ? SettledState.SETTLED
                 : SettledState.FORGOTTEN;
     }

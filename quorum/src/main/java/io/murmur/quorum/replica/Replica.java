@@ -96,7 +96,8 @@ public final class Replica {
         this.parked = new ParkedRequests(environment.timers(), counters);
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
-        this.acceptor = new CasAcceptor(hybridClock, storage, greatestTimestamp, greatestPromise);
+        this.acceptor = new CasAcceptor(
+                hybridClock, storage, () -> ring.current().version(), greatestTimestamp, greatestPromise);
         this.locks = new KeyLocks(environment, acceptor, this::serve);
         acceptor.retainPromisesWhile(locks::isLocked);
         this.promiseBound = new PromiseBound(storage, settings.maxClockDrift());
@@ -217,9 +218,7 @@ public final class Replica {
                 boolean isClear = RangeTombstone.isKey(write.key());
                 Version promised = isClear ? versionBlockingClear(write, arrivedNanos) : versionPreempting(write);
                 boolean mayBeMissed = acceptor.mayHaveRetiredPromise(write.key(), version);
-                if (promised != null || RangeTombstone.isEviction(write.key(), version)) {
-                    acceptor.beforeWrite(write.key(), version);
-                }
+                Cell stored = acceptor.beforeWrite(write.key(), write.cell());
                 acceptor.recordArrival(write.key(), version);
                 Consumer<WriteOutcome> callback = outcome -> {
                     if (outcome instanceof WriteOutcome.Refused refused && refused.fault() == StorageFault.DISK_FULL) {
@@ -233,7 +232,7 @@ public final class Replica {
                 };
                 storage.write(
                         write.key(),
-                        write.cell(),
+                        stored,
                         isClear ? Durability.FSYNC : cache.durability(),
                         write.origin() == null ? recentWrites.track(write.key(), version, callback) : callback);
             }
@@ -283,10 +282,11 @@ public final class Replica {
             }
 
             @Override
-            public void beforeWrite(Key key, Version version) {
-                acceptor.beforeWrite(key, version);
-                acceptor.recordArrival(key, version);
-                recentWrites.recordDirectWrite(key, version);
+            public Cell beforeWrite(Key key, Cell cell) {
+                Cell stored = acceptor.beforeWrite(key, cell);
+                acceptor.recordArrival(key, cell.version());
+                recentWrites.recordDirectWrite(key, cell.version());
+                return stored;
             }
         };
     }

@@ -879,7 +879,8 @@ class CasProposerTest {
         Cell cell = live(WALL_MILLIS + 1, "a");
         bench.receive(THIRD, new Write(8, 1, bench.inFiveSeconds(), KEY, cell));
 
-        readLocalOnlyCell(cell);
+        bench.get(Consistency.QUORUM);
+        bench.respond(SECOND, null);
         assertThat(bench.sentTo(SECOND, Write.class)).isEmpty();
         bench.advance(Duration.ofMillis(10));
         promise(SECOND, null);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.PeerRequest.Prepare;
 import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.cluster.message.PeerRequest.Write;
@@ -45,6 +46,44 @@ class BlockingReadRepairTest {
         assertThat(bench.sentTo(SECOND, Read.class)).hasSize(1);
         assertThat(bench.shard.statistics().get(QuorumCounter.DIGEST_MISMATCHES))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void replacesUnsettledCopyWithThatOfThirdReplica() {
+        readUnsettledLocalCopy();
+
+        bench.respond(THIRD, NEWER);
+
+        assertThat(bench.result()).isEqualTo(new Value(NEWER, NEWER.version(), 3));
+        assertThat(bench.storage.writes).isZero();
+    }
+
+    @Test
+    void usesPaxosIfThirdReplicaLacksUnsettledCell() {
+        readUnsettledLocalCopy();
+
+        bench.respond(THIRD, OLDER);
+
+        assertThat(bench.replies).isEmpty();
+        assertThat(bench.sentTo(SECOND, Prepare.class)).isNotEmpty();
+    }
+
+    @Test
+    void usesPaxosIfSettledCopyIsOverdue() {
+        readUnsettledLocalCopy();
+
+        bench.advance(Duration.ofMillis(100));
+
+        assertThat(bench.replies).isEmpty();
+        assertThat(bench.sentTo(SECOND, Prepare.class)).isNotEmpty();
+    }
+
+    private void readUnsettledLocalCopy() {
+        bench.storage.held.put(KEY, NEWER.withUnsettled(true));
+        bench.get(Consistency.QUORUM);
+        bench.respond(SECOND, NEWER);
+        assertThat(bench.replies).isEmpty();
+        assertThat(bench.sentTo(SECOND, Prepare.class)).isEmpty();
     }
 
     @Test

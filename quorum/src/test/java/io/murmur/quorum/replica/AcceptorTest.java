@@ -8,6 +8,7 @@ import static io.murmur.quorum.ShardTestBench.live;
 import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.CellId;
@@ -24,9 +25,13 @@ import io.murmur.cluster.message.PeerReply.WriteReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
+import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
 import java.util.List;
@@ -415,6 +420,7 @@ class AcceptorTest {
 
     @Test
     void floorCoversForgottenPromises() {
+        bench.ring = bench.ring.withVersion(ClusterVersion.V5);
         bench.shard.promises().raiseFloor(0, KEY.slot(), BALLOT.timestamp(), kept -> {});
         bench.storage.held.put(KEY, cell(EARLIER));
 
@@ -432,6 +438,38 @@ class AcceptorTest {
     }
 
     @Test
+    void onlyCellsThatArriveBelowTheFloorAreUnsettled() {
+        write(cell(EARLIER));
+        bench.shard.promises().raiseFloor(0, KEY.slot(), LATER.timestamp(), kept -> {});
+
+        write(cell(EARLIER));
+        assertThat(read().settledState()).isEqualTo(SettledState.SETTLED);
+        write(cell(BALLOT));
+        assertThat(read().settledState()).isEqualTo(SettledState.UNSETTLED);
+    }
+
+    @Test
+    void tombstoneBelowTheFloorMayStandForUnsettledClear() {
+        bench.shard.promises().raiseFloor(0, KEY.slot(), LATER.timestamp(), kept -> {});
+
+        evictByAge();
+
+        assertThat(read().settledState()).isEqualTo(SettledState.FORGOTTEN);
+    }
+
+    @Test
+    void flagsNoPagesAndNothingBeforeVersionSix() {
+        PaxosPromises promises = bench.shard.promises();
+        promises.raiseFloor(0, KEY.slot(), BALLOT.timestamp(), kept -> {});
+        Key page = Key.inSlot(SystemCache.of(KEY.cache()), KeyKind.ENTRY, KEY.slot(), "p".repeat(32));
+
+        assertThat(promises.beforeWrite(KEY, cell(EARLIER)).isUnsettled()).isTrue();
+        assertThat(promises.beforeWrite(page, cell(EARLIER)).isUnsettled()).isFalse();
+        bench.ring = bench.ring.withVersion(ClusterVersion.V5);
+        assertThat(promises.beforeWrite(KEY, cell(EARLIER)).isUnsettled()).isFalse();
+    }
+
+    @Test
     void newOwnersInheritFenceButOtherCellsStaySettled() {
         bench.shard.promises().fence(KEY.cache(), BALLOT.timestamp(), kept -> {});
         bench.storage.held.put(KEY, cell(EARLIER));
@@ -444,8 +482,7 @@ class AcceptorTest {
     void directWriteBelowPromiseIsUnsettled() {
         prepare(BALLOT);
 
-        bench.shard.promises().beforeWrite(KEY, EARLIER);
-        bench.storage.held.put(KEY, cell(EARLIER));
+        bench.storage.held.put(KEY, bench.shard.promises().beforeWrite(KEY, cell(EARLIER)));
 
         assertThat(read().settledState()).isEqualTo(SettledState.UNSETTLED);
     }

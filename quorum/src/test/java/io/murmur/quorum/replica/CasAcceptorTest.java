@@ -11,6 +11,7 @@ import io.murmur.model.HybridClock;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,8 @@ class CasAcceptorTest {
 
     private static CasAcceptor acceptor(long greatestPromise) {
         HybridClock clock = new HybridClock(ShardTestBench.SELF, CLOCK, Duration.ofMillis(500));
-        return new CasAcceptor(clock, new ShardTestBench.ManualStorage(), greatestPromise, greatestPromise);
+        return new CasAcceptor(
+                clock, new ShardTestBench.ManualStorage(), () -> ClusterVersion.V6, greatestPromise, greatestPromise);
     }
 
     @Test

@@ -2156,6 +2156,46 @@ enum Mutant {
         }
     },
 
+    /** A restart erases the flags of unsettled cells. */
+    RESTART_SETTLES_CELL("UnsettledCellTest#readIsNotUndoneAfterRestart") {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            Set<Key> written = new HashSet<>();
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    written.add(key);
+                    storage.write(key, cell, durability, callback);
+                }
+
+                @Override
+                public void read(Key key, Consumer<ReadOutcome> callback) {
+                    storage.read(
+                            key,
+                            outcome -> callback.accept(
+                                    outcome instanceof ReadOutcome.Found found
+                                                    && found.cell() != null
+                                                    && !written.contains(key)
+                                            ? new ReadOutcome.Found(found.cell().withUnsettled(false))
+                                            : outcome));
+                }
+            };
+        }
+    },
+
+    /** A new replica counts the cells that it has copied as settled, although it has inherited higher promises. */
+    STREAMING_SETTLES_CELL("UnsettledCellTest#readIsNotUndoneAfterJoin") {
+        @Override
+        PaxosPromises mutatePromises(PaxosPromises promises) {
+            return new AlteredPromises(promises) {
+                @Override
+                public Cell beforeWrite(Key key, Cell cell) {
+                    return promises.beforeWrite(key, cell).withUnsettled(false);
+                }
+            };
+        }
+    },
+
     /** The durable promise bound lags behind the ballots that an acceptor promises without an fsync. */
     PROMISE_BEYOND_THE_BOUND("DurablePromiseTest#mutantGrantsTheLockTwice") {
         @Override
@@ -2582,25 +2622,10 @@ enum Mutant {
     SKIP_EVICTION_FENCE("QueueEvictionTest#keepsQueueCreatedWithOldBallotAfterTheListing") {
         @Override
         PaxosPromises mutatePromises(PaxosPromises promises) {
-            return new PaxosPromises() {
-                @Override
-                public long timestamp() {
-                    return promises.timestamp();
-                }
-
-                @Override
-                public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
-                    promises.raiseFloor(firstSlot, lastSlot, timestamp, callback);
-                }
-
+            return new AlteredPromises(promises) {
                 @Override
                 public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
                     callback.accept(true);
-                }
-
-                @Override
-                public void beforeWrite(Key key, Version version) {
-                    promises.beforeWrite(key, version);
                 }
             };
         }
@@ -3949,6 +3974,35 @@ enum Mutant {
         @Override
         public void set(AccessCount used) {
             uses.set(used);
+        }
+    }
+
+    /** Forwards to other promises. */
+    private abstract static class AlteredPromises implements PaxosPromises {
+        private final PaxosPromises promises;
+
+        AlteredPromises(PaxosPromises promises) {
+            this.promises = promises;
+        }
+
+        @Override
+        public long timestamp() {
+            return promises.timestamp();
+        }
+
+        @Override
+        public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
+            promises.raiseFloor(firstSlot, lastSlot, timestamp, callback);
+        }
+
+        @Override
+        public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
+            promises.fence(cache, timestamp, callback);
+        }
+
+        @Override
+        public Cell beforeWrite(Key key, Cell cell) {
+            return promises.beforeWrite(key, cell);
         }
     }
 

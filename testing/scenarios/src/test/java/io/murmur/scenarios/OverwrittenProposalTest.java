@@ -80,7 +80,7 @@ class OverwrittenProposalTest {
     @ParameterizedTest
     @EnumSource(names = {"DENY_ACKNOWLEDGED_CELLS", "ACKNOWLEDGE_REJECTED_PROPOSAL"})
     void mutantIsNotLinearizable(Mutant mutant) {
-        assertThat(IntStream.rangeClosed(1, 5)
+        assertThat(IntStream.rangeClosed(1, 20)
                         .mapToObj(seed -> new Run(seed, mutant, ring(5), Faults.NONE).verdict())
                         .anyMatch(Verdict.NotLinearizable.class::isInstance))
                 .isTrue();

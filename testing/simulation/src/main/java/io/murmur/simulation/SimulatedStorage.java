@@ -107,7 +107,7 @@ public final class SimulatedStorage implements Storage {
                 recordPromise(reader.readLong());
             } else {
                 Key key = CellCodec.readKey(reader);
-                apply(key, CellCodec.readCell(reader));
+                apply(key, CellCodec.readStoredCell(reader));
             }
             at = end;
         }
@@ -122,7 +122,7 @@ public final class SimulatedStorage implements Storage {
     private static byte[] content(Key key, Cell cell) {
         WireWriter out = new WireWriter();
         CellCodec.writeKey(out, key);
-        CellCodec.writeCell(out, cell);
+        CellCodec.writeStoredCell(out, cell);
         return Arrays.copyOf(out.array(), out.size());
     }
 

@@ -58,7 +58,10 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         SETTLED,
         /** The cell was stored after a higher ballot was promised. */
         UNSETTLED,
-        /** The replica no longer knows whether the cell or the promise came first. */
+        /**
+         * The replica no longer knows whether the cell or the promise came first. From cluster version 6, the cell is
+         * settled unless it is a page or stands for a range tombstone.
+         */
         FORGOTTEN
     }
 

@@ -25,6 +25,9 @@ public final class CellCodec {
     /** Tag that precedes a value other than a string. The code of its kind follows the tag. */
     private static final int TYPED = 5;
 
+    /** Tag that precedes an {@linkplain Cell#isUnsettled unsettled} cell. Only in files, from cluster version 6. */
+    private static final int UNSETTLED = 6;
+
     /** Includes the suffixes of a system cache and a range tombstone. */
     private static final int MAX_CACHE_BYTES = CacheSettings.MAX_NAME_LENGTH + 2;
 
@@ -155,6 +158,20 @@ public final class CellCodec {
         }
     }
 
+    /** Writes a cell for the replica's own files, including its {@link Cell#isUnsettled} flag. */
+    public static void writeStoredCell(WireWriter out, Cell cell) {
+        if (cell.isUnsettled()) {
+            out.writeByte(UNSETTLED);
+        }
+        writeCell(out, cell);
+    }
+
+    /** Reads a cell that {@link #writeStoredCell} wrote. */
+    public static Cell readStoredCell(WireReader in) {
+        int tag = in.readByte();
+        return tag == UNSETTLED ? readCell(in).withUnsettled(true) : readCellAfter(tag, in);
+    }
+
     /** Reads a cell, treating an absent cell as malformed. */
     public static Cell readCell(WireReader in) {
         Cell cell = readOptionalCell(in);
@@ -166,9 +183,11 @@ public final class CellCodec {
 
     public static @Nullable Cell readOptionalCell(WireReader in) {
         int tag = in.readByte();
-        if (tag == ABSENT) {
-            return null;
-        }
+        return tag == ABSENT ? null : readCellAfter(tag, in);
+    }
+
+    private static Cell readCellAfter(int firstTag, WireReader in) {
+        int tag = firstTag;
         Version rewritten = null;
         if (tag == REWRITE) {
             rewritten = readVersion(in);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   0  version timestamp
  *   8  version node, as a dictionary index
  *  10  cache name, as a dictionary index
- *  12  key length and kind, layout, value length, whether the value has a kind byte
+ *  12  key length, unsettled flag, key kind, layout, value length, whether the value has a kind byte
  *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value,
  *      kind (except for strings), padding
  * </pre>
@@ -47,7 +47,8 @@ public final class PackedCells {
 
     private static final int KEY_KIND_SHIFT = 14;
     private static final int KEY_KIND_MASK = 7;
-    private static final int KEY_MASK = (1 << KEY_KIND_SHIFT) - 1;
+    private static final int UNSETTLED = 1 << 13;
+    private static final int KEY_MASK = UNSETTLED - 1;
     private static final int LAYOUT_SHIFT = 17;
     private static final int LAYOUT_MASK = 3;
     private static final int VALUE_SHIFT = 19;
@@ -214,6 +215,7 @@ public final class PackedCells {
             return false;
         }
         int typed = cell instanceof Cell.Live live && !live.value().isString() ? TYPED : 0;
+        int unsettled = cell.isUnsettled() ? UNSETTLED : 0;
         int valueBytes = cell instanceof Cell.Live live ? live.bytes().length : 0;
         byte[] name = key.bytes();
 
@@ -222,7 +224,10 @@ public final class PackedCells {
         SHORT.set(packed, NODE_AT, (short) node);
         SHORT.set(packed, CACHE_AT, (short) cache);
         int keyState = name.length | (key.kind().code() << KEY_KIND_SHIFT);
-        INT.set(packed, STATE_AT, keyState | (layout << LAYOUT_SHIFT) | (valueBytes << VALUE_SHIFT) | typed);
+        INT.set(
+                packed,
+                STATE_AT,
+                keyState | unsettled | (layout << LAYOUT_SHIFT) | (valueBytes << VALUE_SHIFT) | typed);
         System.arraycopy(name, 0, packed, at, name.length);
         if (cell instanceof Cell.Live live) {
             if (layout != LIVE) {
@@ -260,8 +265,9 @@ public final class PackedCells {
         int state = state(packed);
         Version version = version(packed, 0);
         int layout = layout(state);
+        boolean isUnsettled = (state & UNSETTLED) != 0;
         if (layout == TOMBSTONE) {
-            return new Cell.Tombstone(version);
+            return new Cell.Tombstone(version, version, isUnsettled);
         }
         byte[] bytes = Arrays.copyOfRange(packed, valueAt(state), valueAt(state) + valueLength(state));
         long expiry = layout != LIVE ? (long) LONG.get(packed, BODY_AT) : Cell.NEVER;
@@ -269,7 +275,8 @@ public final class PackedCells {
                 version,
                 expiry,
                 TypedValue.of(kindCode(packed, state), bytes),
-                layout == REWRITE ? version(packed, LAST_CHANGE_AT) : version);
+                layout == REWRITE ? version(packed, LAST_CHANGE_AT) : version,
+                isUnsettled);
     }
 
     private Version version(byte[] packed, int at) {

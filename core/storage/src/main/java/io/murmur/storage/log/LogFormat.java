@@ -89,7 +89,7 @@ final class LogFormat {
 
     static void writeEntry(WireWriter out, Key key, Cell cell) {
         CellCodec.writeKey(out, key);
-        CellCodec.writeCell(out, cell);
+        CellCodec.writeStoredCell(out, cell);
     }
 
     /**
@@ -145,7 +145,7 @@ final class LogFormat {
         List<KeyedCell> writes = new ArrayList<>();
         while (in.remaining() > 0) {
             Key key = CellCodec.readKey(in);
-            writes.add(new KeyedCell(key, CellCodec.readCell(in)));
+            writes.add(new KeyedCell(key, CellCodec.readStoredCell(in)));
         }
         return writes;
     }

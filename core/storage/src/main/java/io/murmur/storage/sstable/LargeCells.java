@@ -38,12 +38,12 @@ final class LargeCells {
     /** Encodes a cell into a row, and stores a large value as separate records. */
     static void write(WireWriter row, Cell cell, Store store) {
         if (!(cell instanceof Cell.Live live) || live.value().length() <= PART_BYTES) {
-            CellCodec.writeCell(row, cell);
+            CellCodec.writeStoredCell(row, cell);
             return;
         }
         byte[] value = live.bytes();
         row.writeByte(SPLIT_MARKER);
-        CellCodec.writeCell(row, live.withValue(live.value().withBytes(EMPTY_VALUE)));
+        CellCodec.writeStoredCell(row, live.withValue(live.value().withBytes(EMPTY_VALUE)));
         row.writeCount(value.length, Limits.CELL_CEILING_BYTES);
         for (int from = 0; from < value.length; from += PART_BYTES) {
             Part part = new Part(value, from);
@@ -55,10 +55,10 @@ final class LargeCells {
     static Cell read(byte[] row, Store store) {
         WireReader in = new WireReader(row);
         if (row.length == 0 || row[0] != SPLIT_MARKER) {
-            return CellCodec.readCell(in);
+            return CellCodec.readStoredCell(in);
         }
         in.readByte();
-        Cell.Live cell = (Cell.Live) CellCodec.readCell(in);
+        Cell.Live cell = (Cell.Live) CellCodec.readStoredCell(in);
         byte[] value = new byte[in.readCount(Limits.CELL_CEILING_BYTES)];
         for (int from = 0; from < value.length; from += PART_BYTES) {
             store.get(in.readVarint(), new Part(value, from));
@@ -72,7 +72,7 @@ final class LargeCells {
         if (row.length > 0 && row[0] == SPLIT_MARKER) {
             in.readByte();
         }
-        return CellCodec.readCell(in).version();
+        return CellCodec.readStoredCell(in).version();
     }
 
     /** A slice of a value, serialized directly from and into the value's array. */

@@ -114,9 +114,10 @@ class ChangeReporterTest {
                         CELL.version().later(1),
                         null,
                         List.of()));
-        bench.shard.promises().beforeWrite(KEY, CELL.version());
+        Cell stored = bench.shard.promises().beforeWrite(KEY, CELL);
 
-        assertThat(reportOf(() -> reporter.changed(KEY, null, CELL)).changes()).containsExactly(VERSION_ONLY);
+        assertThat(reportOf(() -> reporter.changed(KEY, null, stored)).changes())
+                .containsExactly(VERSION_ONLY);
     }
 
     @Test

@@ -54,14 +54,12 @@ public final class PageKeys {
 
     /** Returns the name of the page with this key, or null for any other key. */
     public static @Nullable PageName nameOf(Key key) {
-        return hasSuffix(key, PageName.BYTES) ? PageName.read(suffix(key)) : null;
+        return SystemCache.isPage(key) ? PageName.read(suffix(key)) : null;
     }
 
     /** Returns the collection of a page or an owner record, or null for any other key. */
     public static @Nullable CollectionId collectionOf(Key key) {
-        return hasSuffix(key, PageName.BYTES) || hasSuffix(key, CollectionId.BYTES)
-                ? CollectionId.read(suffix(key))
-                : null;
+        return SystemCache.isPage(key) || hasSuffix(key, CollectionId.BYTES) ? CollectionId.read(suffix(key)) : null;
     }
 
     private static boolean hasSuffix(Key key, int length) {
