@@ -503,7 +503,9 @@ final class KeyLocks {
                 if (isAll) {
                     remove(entry);
                 } else if (!entry.hasIntent) {
-                    acceptor.withdraw(entry.lock.key, entry.ballot());
+                    if (message.action() == TransactionMessage.LockAction.UNLOCK_UNCHANGED) {
+                        acceptor.withdraw(entry.lock.key, entry.ballot());
+                    }
                     remove(entry);
                 }
             }

@@ -11,6 +11,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
@@ -46,6 +47,7 @@ final class CommitPhase {
     private final CallContext context;
     private final Map<Key, Cell> changes;
     private final List<KeyState> used = new ArrayList<>();
+    private final List<KeyState> proposing = new ArrayList<>();
     private final Map<KeyState, TransactionLock> intents = new LinkedHashMap<>();
     private final Set<KeyState> accepted = new HashSet<>();
     private final DecisionRecords.@Nullable Lease record;
@@ -69,7 +71,6 @@ final class CommitPhase {
         String region = transaction.level().equals(Consistency.LOCAL_SERIAL)
                 ? context.plans().localRegion()
                 : null;
-        List<KeyState> proposing = new ArrayList<>();
         for (KeyState key : used) {
             Cell found = key.found();
             Cell change = changes.get(key.key());
@@ -123,7 +124,7 @@ final class CommitPhase {
         public void onDone() {
             if (record == null) {
                 transaction.end();
-                transaction.unlock(LockAction.UNLOCK_UNCHANGED);
+                transaction.unlock(proposing.isEmpty() ? LockAction.UNLOCK_UNCHANGED : LockAction.UNLOCK_ALL);
                 transaction.calls().forEach(call -> call.complete(coordinator.stamp(), 0));
             } else if (hasOldBallot()) {
                 transaction.retry();
@@ -145,7 +146,10 @@ final class CommitPhase {
     private void decide(DecisionRecords.Lease lease) {
         transaction.batch().setInDoubt(true);
         if (transaction.keys().size() > intents.size()) {
-            transaction.participants().changeLocks(LockAction.UNLOCK_UNCHANGED);
+            LockAction action = context.environment().ring().current().version() >= ClusterVersion.V6
+                    ? LockAction.UNLOCK_UNCHANGED_KEEPING_PROMISES
+                    : LockAction.UNLOCK_UNCHANGED;
+            transaction.participants().changeLocks(action);
         }
         coordinator.decisions().commit(lease, WaitRecorder.all(transaction.calls()), outcome -> {
             switch (outcome) {

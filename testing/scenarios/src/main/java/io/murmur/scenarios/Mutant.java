@@ -1221,7 +1221,7 @@ enum Mutant {
         }
     },
 
-    /** An aborted transaction withdraws its promises although a minority may have accepted its proposals. */
+    /** A transaction withdraws its promises although some replicas may have missed its proposals. */
     WITHDRAW_USED_PROMISES("TransactionSafetyTest#abortKeepsThePromiseOfAnIncompleteRewrite") {
         @Override
         TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {

@@ -136,6 +136,27 @@ class TransactionSafetyTest {
         cluster.finish();
     }
 
+    /** The third replica has promised nothing, so it and the second would both acknowledge a write that is lost. */
+    @ParameterizedTest
+    @CsvSource({"NONE, true", "NONE, false", "WITHDRAW_USED_PROMISES, true", "WITHDRAW_USED_PROMISES, false"})
+    void commitKeepsThePromiseOfReplicaThatMissedTheProposal(Mutant mutant, boolean writesA) {
+        TransactionCluster cluster = withValueOnFirstReplica(mutant);
+        Hold missed = cluster.hold(
+                sent -> sent.isFor(A) && !sent.is(LOCK) && sent.to().equals(SECOND));
+        cluster.transact(FIRST, BOTH, view -> increment(view, BOTH, writesA ? List.of(A) : List.of()))
+                .result();
+        cluster.world.run(Duration.ofMillis(20));
+        Version proposed = ((PeerRequest.Accept)
+                        Objects.requireNonNull(missed.await().request()))
+                .cell()
+                .version();
+
+        boolean isAcknowledged = cluster.store(SECOND, A, counter(8, proposed.later(-1)));
+
+        assertThat(isAcknowledged).isEqualTo(mutant != Mutant.NONE);
+        cluster.finish();
+    }
+
     /** Returns a cluster in which only the first replica has a value of A, and the third takes no part in locking. */
     private static TransactionCluster withValueOnFirstReplica(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);

@@ -52,7 +52,13 @@ public sealed interface TransactionMessage extends PeerMessage {
      * @param slots a slot of each partition in which the attempt has keys on this replica
      */
     record ChangeLocks(long id, long epoch, long deadlineNanos, Version owner, LockAction action, List<Integer> slots)
-            implements TransactionMessage, Message.Request {}
+            implements TransactionMessage, Message.Request {
+
+        @Override
+        public int sinceVersion() {
+            return action == LockAction.UNLOCK_UNCHANGED_KEEPING_PROMISES ? ClusterVersion.V6 : ClusterVersion.V5;
+        }
+    }
 
     /**
      * Answers some {@link Requests}. Without replies, it answers a renewal or reports contention.
@@ -138,12 +144,14 @@ public sealed interface TransactionMessage extends PeerMessage {
         /** Extends the lease. */
         RENEW,
         /**
-         * Unlocks the keys without an intent, and withdraws their promises. Allowed only if a majority has accepted
-         * each proposal of the attempt, or none was made.
+         * Unlocks the keys without an intent, and withdraws their promises. Allowed only if the attempt has
+         * proposed nothing: a replica that has missed a proposal must keep rejecting lower ballots.
          */
         UNLOCK_UNCHANGED,
         /** Unlocks all keys. */
-        UNLOCK_ALL
+        UNLOCK_ALL,
+        /** Unlocks the keys without an intent, but keeps their promises. */
+        UNLOCK_UNCHANGED_KEEPING_PROMISES
     }
 
     /** How an attempt competes for locks on a replica. The ordinal is the wire code, so only append constants. */
