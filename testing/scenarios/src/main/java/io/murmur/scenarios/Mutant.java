@@ -1221,7 +1221,7 @@ enum Mutant {
         }
     },
 
-    /** An aborted transaction withdraws its promises although a minority may have accepted its proposals. */
+    /** A transaction withdraws its promises although some replicas may have missed its proposals. */
     WITHDRAW_USED_PROMISES("TransactionSafetyTest#abortKeepsThePromiseOfAnIncompleteRewrite") {
         @Override
         TransactionInbox newInbox(Engine engine, NodeEnvironment environment) {
@@ -2156,6 +2156,46 @@ enum Mutant {
         }
     },
 
+    /** A restart erases the flags of unsettled cells. */
+    RESTART_SETTLES_CELL("UnsettledCellTest#readIsNotUndoneAfterRestart") {
+        @Override
+        Storage mutateStorage(Storage storage) {
+            Set<Key> written = new HashSet<>();
+            return new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    written.add(key);
+                    storage.write(key, cell, durability, callback);
+                }
+
+                @Override
+                public void read(Key key, Consumer<ReadOutcome> callback) {
+                    storage.read(
+                            key,
+                            outcome -> callback.accept(
+                                    outcome instanceof ReadOutcome.Found found
+                                                    && found.cell() != null
+                                                    && !written.contains(key)
+                                            ? new ReadOutcome.Found(found.cell().withUnsettled(false))
+                                            : outcome));
+                }
+            };
+        }
+    },
+
+    /** A new replica counts the cells that it has copied as settled, although it has inherited higher promises. */
+    STREAMING_SETTLES_CELL("UnsettledCellTest#readIsNotUndoneAfterJoin") {
+        @Override
+        PaxosPromises mutatePromises(PaxosPromises promises) {
+            return new AlteredPromises(promises) {
+                @Override
+                public Cell beforeWrite(Key key, Cell cell) {
+                    return promises.beforeWrite(key, cell).withUnsettled(false);
+                }
+            };
+        }
+    },
+
     /** The durable promise bound lags behind the ballots that an acceptor promises without an fsync. */
     PROMISE_BEYOND_THE_BOUND("DurablePromiseTest#mutantGrantsTheLockTwice") {
         @Override
@@ -2582,25 +2622,10 @@ enum Mutant {
     SKIP_EVICTION_FENCE("QueueEvictionTest#keepsQueueCreatedWithOldBallotAfterTheListing") {
         @Override
         PaxosPromises mutatePromises(PaxosPromises promises) {
-            return new PaxosPromises() {
-                @Override
-                public long timestamp() {
-                    return promises.timestamp();
-                }
-
-                @Override
-                public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
-                    promises.raiseFloor(firstSlot, lastSlot, timestamp, callback);
-                }
-
+            return new AlteredPromises(promises) {
                 @Override
                 public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
                     callback.accept(true);
-                }
-
-                @Override
-                public void beforeWrite(Key key, Version version) {
-                    promises.beforeWrite(key, version);
                 }
             };
         }
@@ -3138,6 +3163,44 @@ enum Mutant {
         }
     },
 
+    /** A coordinator restamps a write itself, although its client may retry it with the old version. */
+    RESTAMP_FOR_CLIENT("ClientRestampTest#retriedWriteDoesNotReplaceALaterOne") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return withOrigin(
+                    request, origin -> new IdempotencyKey(origin.version(), origin.sinceNanos(), origin.isRetry()));
+        }
+    },
+
+    /** The TTL of a restamped write counts from its new version. */
+    RESTAMP_EXTENDS_TTL("ClientRestampTest#restampedWriteKeepsItsExpiryTime") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return withOrigin(
+                    request,
+                    origin -> new IdempotencyKey(
+                            origin.version(), origin.sinceNanos(), origin.isRetry(), origin.clientId()));
+        }
+    },
+
+    /** A restamped clear also repeats the partitions in which it has succeeded. */
+    RESTAMP_WHOLE_CLEAR("ClientRestampTest#restampedClearRepeatsExactlyTheSupersededPartitions") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Clear clear ? clear.subset(List.of()) : request;
+        }
+    },
+
+    /** A restamped clear repeats only one of its superseded partitions. */
+    RESTAMP_ONE_PARTITION("ClientRestampTest#restampedClearRepeatsExactlyTheSupersededPartitions") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Clear clear
+                    ? clear.subset(clear.partitions().stream().limit(1).toList())
+                    : request;
+        }
+    },
+
     /** Each retry of a write gets a new version, as if it were a first attempt. */
     RESTAMP_ON_EVERY_RETRY {
         @Override
@@ -3546,6 +3609,24 @@ enum Mutant {
                         .anyMatch(frame -> frame.getMethodName().equals(method)));
     }
 
+    /** Changes the origin of a put, and returns any other request unmodified. */
+    private static ClientRequest withOrigin(ClientRequest request, UnaryOperator<IdempotencyKey> change) {
+        return request instanceof ClientRequest.Put put && put.origin() != null
+                ? new ClientRequest.Put(
+                        put.id(),
+                        put.epoch(),
+                        put.deadlineNanos(),
+                        put.key(),
+                        put.value(),
+                        put.timeToLiveMillis(),
+                        put.level(),
+                        put.sloppy(),
+                        put.traced(),
+                        change.apply(put.origin()),
+                        put.tags())
+                : request;
+    }
+
     /** Returns a clock whose monotonic time is an hour behind when {@code method} reads it. */
     private static Clock anHourBehindIn(String method, Clock clock) {
         return new Clock() {
@@ -3895,6 +3976,35 @@ enum Mutant {
         @Override
         public void set(AccessCount used) {
             uses.set(used);
+        }
+    }
+
+    /** Forwards to other promises. */
+    private abstract static class AlteredPromises implements PaxosPromises {
+        private final PaxosPromises promises;
+
+        AlteredPromises(PaxosPromises promises) {
+            this.promises = promises;
+        }
+
+        @Override
+        public long timestamp() {
+            return promises.timestamp();
+        }
+
+        @Override
+        public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
+            promises.raiseFloor(firstSlot, lastSlot, timestamp, callback);
+        }
+
+        @Override
+        public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
+            promises.fence(cache, timestamp, callback);
+        }
+
+        @Override
+        public Cell beforeWrite(Key key, Cell cell) {
+            return promises.beforeWrite(key, cell);
         }
     }
 
