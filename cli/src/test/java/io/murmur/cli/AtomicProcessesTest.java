@@ -171,7 +171,7 @@ class AtomicProcessesTest {
             case 3, 4 -> new PutIfAbsent(value, RegisterAction.FOREVER);
             case 5, 6 -> new GetAndSet(value, RegisterAction.FOREVER);
             case 7, 8 -> lastSeen == null ? new Increment(1) : new CompareAndSet(lastSeen, value);
-            case 9, 10, 11 -> new Read();
+            case 9, 10, 11 -> new Read(random.nextBoolean());
             default -> new Increment(1);
         };
     }
@@ -203,8 +203,9 @@ class AtomicProcessesTest {
 
     private static @Nullable String execute(Cache<String, String> cache, String key, RegisterAction action) {
         return switch (action) {
-            case Read ignored ->
-                cache.get(key, OPTIONS.consistency(ConsistencyLevel.SERIAL)).orElse(null);
+            case Read read ->
+                cache.get(key, read.atomic() ? OPTIONS.consistency(ConsistencyLevel.SERIAL) : PLAIN)
+                        .orElse(null);
             case Write write -> {
                 cache.put(key, write.value(), PLAIN);
                 yield null;

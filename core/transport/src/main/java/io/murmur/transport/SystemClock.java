@@ -5,6 +5,9 @@ import io.murmur.model.Clock;
 /** A clock backed by {@link System#nanoTime} and {@link System#currentTimeMillis}. */
 public final class SystemClock implements Clock {
 
+    /** Lets a test run processes with different clocks on one machine. It is not a setting. */
+    private static final long SKEW_MILLIS = Long.getLong("murmur.test.clock-skew-millis", 0);
+
     @Override
     public long monotonicNanos() {
         return System.nanoTime();
@@ -12,6 +15,6 @@ public final class SystemClock implements Clock {
 
     @Override
     public long wallMillis() {
-        return System.currentTimeMillis();
+        return System.currentTimeMillis() + SKEW_MILLIS;
     }
 }

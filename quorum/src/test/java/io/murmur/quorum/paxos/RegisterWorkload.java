@@ -40,6 +40,8 @@ final class RegisterWorkload extends FaultyNodes {
         final boolean isPlain;
         final long started;
         long ended = Long.MAX_VALUE;
+        /** The earliest end of a successful operation whose resulting value contains this word. */
+        long firstSeen = Long.MAX_VALUE;
         /** The value that the operation observed; null until it succeeds. */
         @Nullable
         List<String> seen;
@@ -205,6 +207,14 @@ final class RegisterWorkload extends FaultyNodes {
     /** Checks that the successful operations are linearizable, by both their observed values and their versions. */
     void check() {
         List<Call> done = calls.stream().filter(Call::isDone).toList();
+        assertThat(done.stream().filter(call -> !call.isPlain && !call.isRead()).map(call -> call.seen))
+                .as("the values that appends have extended")
+                .doesNotHaveDuplicates();
+        for (Call one : done) {
+            one.valueAfter().stream()
+                    .map(this::byWord)
+                    .forEach(writer -> writer.firstSeen = Math.min(writer.firstSeen, one.ended));
+        }
         for (Call one : done) {
             List<String> valueAfter = one.valueAfter();
             assertThat(valueAfter).as("%s", one).doesNotHaveDuplicates();
@@ -246,11 +256,13 @@ final class RegisterWorkload extends FaultyNodes {
         boolean extendsEarlier =
                 seen.size() >= before.size() && seen.subList(0, before.size()).equals(before);
         if (!extendsEarlier) {
-            // The value must then derive from a plain write that had not finished before the earlier operation started.
+            // The value must then derive from a plain write that took effect after the earlier operation, and only
+            // then.
             assertThat(seen).as(both).isNotEmpty();
             Call base = byWord(seen.get(0));
             assertThat(base.isPlain).as(both).isTrue();
-            assertThat(base.ended).as(both).isGreaterThan(earlier.started);
+            assertThat(before).as(both).doesNotContain(base.word);
+            assertThat(base.firstSeen).as(both).isGreaterThan(earlier.started);
         }
     }
 }

@@ -3,12 +3,14 @@ package io.murmur.scenarios;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -28,6 +30,7 @@ import io.murmur.simulation.register.RegisterOperation.Result;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +104,7 @@ final class AtomicCalls {
             case Delete delete
             when !delete.atomic() ->
                 request(new ClientRequest.Delete(0, 0, deadlineNanos, key, plainLevel, false, false, origin), callback);
+            case Read read when !read.atomic() -> get(key, deadlineNanos, callback);
             case Read ignored
             when usesSerialGets -> request(new ClientRequest.Get(0, 0, deadlineNanos, key, serialLevel), callback);
             case Clear ignored ->
@@ -112,6 +116,21 @@ final class AtomicCalls {
                 engine.shardOf(key).submit(request, environment.shard(), outcome -> callback.accept(result(outcome)));
             }
         }
+    }
+
+    /** Returns a transaction that runs an action without a TTL. It reads a second key, so it has to take locks. */
+    static TransactionFunction<Optional<String>> transaction(Key key, RegisterAction action) {
+        return view -> {
+            view.get(Key.of(key.cache(), "unchanged"));
+            RegisterEffect effect = action.apply(view.get(key) instanceof Cell.Live live ? text(live) : null);
+            switch (effect) {
+                case RegisterEffect.Keep ignored -> {}
+                case RegisterEffect.Remove ignored -> view.put(key, new Cell.Tombstone(Version.ZERO));
+                case RegisterEffect.Put put ->
+                    view.put(key, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(bytes(put.value()))));
+            }
+            return CompletableFuture.completedFuture(Optional.ofNullable(effect.returnValue()));
+        };
     }
 
     private record ActionFunction(RegisterAction action) implements UpdateFunction<Optional<String>> {
@@ -155,7 +174,7 @@ final class AtomicCalls {
         };
     }
 
-    private static Result result(CasOutcome<Optional<String>> outcome) {
+    static Result result(CasOutcome<Optional<String>> outcome) {
         return switch (outcome) {
             case CasOutcome.Done<Optional<String>> done ->
                 new Done(done.result().orElse(null));

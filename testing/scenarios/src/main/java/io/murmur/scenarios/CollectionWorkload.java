@@ -58,10 +58,10 @@ final class CollectionWorkload extends AbstractWorkload {
     CollectionWorkload(Context context) {
         super(context);
         this.lists = new CheckedLists(world);
-        this.isDestructive = context.seed() % 2 == 0;
+        this.isDestructive = context.seed() % 2 == 0 || context.settings().isContended();
         this.clients = new Bursts(random.nextInt(2, 6), random.nextLong(300, 2_000), 6, OPERATIONS);
         this.keys = Stream.of("{jobs}0", "list-1", "{jobs}2", "list-3", "list-4")
-                .limit(random.nextInt(2, 6))
+                .limit(context.settings().isContended() ? 2 : random.nextInt(2, 6))
                 .map(name -> Key.of(ClusterScenario.CACHE.name(), name))
                 .toList();
     }
@@ -91,7 +91,7 @@ final class CollectionWorkload extends AbstractWorkload {
             case 25 ->
                 call.delete(
                         key,
-                        random.nextInt(4) == 0
+                        random.nextInt(4) == 0 && context.settings().areCachesCleared()
                                 ? new RegisterAction.Clear()
                                 : new RegisterAction.Delete(random.nextBoolean()));
             default -> call.insert(key, position, random.nextInt(1, 6), RegisterAction.FOREVER);
@@ -300,14 +300,15 @@ final class CollectionWorkload extends AbstractWorkload {
             world.count("operations " + result.getClass().getSimpleName());
             actions.forEach((key, action) -> {
                 Model previous = seen.get(key);
+                RegisterOperation operation = new RegisterOperation(
+                        id,
+                        action,
+                        startNanos,
+                        world.nowNanos(),
+                        previous == null ? result : new RegisterOperation.Done(previous.writer()));
                 histories
                         .computeIfAbsent(key, ignored -> new ArrayList<>())
-                        .add(new RegisterOperation(
-                                id,
-                                action,
-                                startNanos,
-                                world.nowNanos(),
-                                previous == null ? result : new RegisterOperation.Done(previous.writer())));
+                        .add(world.hadVersion5At(startNanos) ? operation.withLastWriteWins() : operation);
             });
             callback.accept(seen);
         }

@@ -667,6 +667,16 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     @Override
+    public void changeInTransaction(
+            Key key, RegisterAction action, Duration timeout, Consumer<RegisterOperation.Result> callback) {
+        transact(
+                List.of(key),
+                timeout,
+                AtomicCalls.transaction(key, action),
+                outcome -> callback.accept(AtomicCalls.result(outcome)));
+    }
+
+    @Override
     public void get(Key key, Duration timeout, Consumer<RegisterOperation.Result> callback) {
         if (engine.ring() == null || isStopping) {
             callback.accept(new RegisterOperation.NotDone("not served"));

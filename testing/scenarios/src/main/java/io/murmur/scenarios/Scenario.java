@@ -74,7 +74,15 @@ enum Scenario {
             "--followed --atomic --bounded", seed -> followed(AtomicWorkload::new, evicting(seed), seed)),
     FOLLOWED_CUTS("--followed --cuts", seed -> cuts(true)),
     FOLLOWED_HINTS("--followed --healing HINTS_ALONE", seed -> healing(SimulationProfile.HINTS_ALONE, true)),
-    FOLLOWED_ROUNDS("--followed --healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, true));
+    FOLLOWED_ROUNDS("--followed --healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, true)),
+    CONTENDED("--contended", contended(CLUSTER)),
+    ATOMIC_CONTENDED("--atomic --contended", contended(ATOMIC)),
+    TRANSACTIONS_CONTENDED("--transactions --contended", contended(TRANSACTIONS)),
+    COLLECTIONS_CONTENDED("--collections --contended", contended(COLLECTIONS)),
+    TAGS_CONTENDED("--tags --contended", contended(TAGS)),
+    BANK_CONTENDED("--bank --contended", contended(BANK)),
+    REGIONS_CONTENDED("--regions --contended", contended(REGIONS)),
+    UPGRADE_CONTENDED("--upgrade --contended", contended(UPGRADE));
 
     private interface Simulation {
         SimulationResult run(long seed, Mutant mutant, Transcript transcript);
@@ -129,6 +137,13 @@ enum Scenario {
 
     SeedRunner.Scenario with(Mutant mutant) {
         return (seed, transcript) -> simulations.apply(seed).run(seed, mutant, transcript);
+    }
+
+    private static LongFunction<Simulation> contended(Scenario scenario) {
+        return seed -> {
+            Setup setup = (Setup) scenario.simulations.apply(seed);
+            return new Setup(setup.workload(), setup.profile(), setup.settings().contended(), setup.nodes());
+        };
     }
 
     /** Changes the ring only in one of {@code seeds} seeds, because ring changes are slow. */

@@ -52,6 +52,7 @@ final class SimulationCommand implements Callable<Integer> {
             option("--identity", "Run two clusters and a copied data directory. Nodes must reject both."),
             option("--upgrade", "Upgrade and roll back nodes, and finalize the upgrade, while the ring changes."),
             option("--bounded", "Use caches that hold only a few entries. Combines with --atomic and --queues."),
+            option("--contended", "Mix all kinds of operations on one or two keys. Combines with most workloads."),
             option("--kept", "Let clients cache values until they receive an invalidation."),
             option("--followed", "Consume the change feed. Combines with --atomic, --bounded, --cuts and --healing."));
 

@@ -138,7 +138,8 @@ enum SimulationProfile {
                 eviction,
                 this == KEPT,
                 hasConsumers,
-                changesReplicas);
+                changesReplicas,
+                false);
     }
 
     static SimulationProfile bySeed(long seed) {

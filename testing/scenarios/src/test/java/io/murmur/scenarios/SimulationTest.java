@@ -59,7 +59,15 @@ class SimulationTest {
                 new Run(Scenario.FOLLOWED_BOUNDED, 10),
                 new Run(Scenario.FOLLOWED_CUTS, 10),
                 new Run(Scenario.FOLLOWED_HINTS, 10),
-                new Run(Scenario.FOLLOWED_ROUNDS, 10));
+                new Run(Scenario.FOLLOWED_ROUNDS, 10),
+                new Run(Scenario.CONTENDED, 40),
+                new Run(Scenario.ATOMIC_CONTENDED, 100),
+                new Run(Scenario.TRANSACTIONS_CONTENDED, 20),
+                new Run(Scenario.COLLECTIONS_CONTENDED, 20),
+                new Run(Scenario.TAGS_CONTENDED, 20),
+                new Run(Scenario.BANK_CONTENDED, 20),
+                new Run(Scenario.REGIONS_CONTENDED, 20),
+                new Run(Scenario.UPGRADE_CONTENDED, 20));
     }
 
     @ParameterizedTest

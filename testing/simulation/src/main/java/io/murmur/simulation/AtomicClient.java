@@ -14,6 +14,7 @@ import io.murmur.simulation.register.RegisterOperation.Result;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
 
     private final BiConsumer<Key, RegisterOperation> history;
     private final long skewMillis;
+    private final boolean usesTransactions;
     private int attempts;
     private int operationNumber;
     private @Nullable Timer timeoutTimer;
@@ -40,6 +42,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
 
     AtomicClient(
             Workload.Context context,
+            boolean usesTransactions,
             String name,
             BiConsumer<Key, RegisterOperation> history,
             ClientScript<Call, RegisterOperation> script) {
@@ -50,6 +53,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
                 context.coordinators(),
                 context.settings().allowsRetries());
         this.history = history;
+        this.usesTransactions = usesTransactions;
         this.skewMillis = random.nextLong(-100, 100);
     }
 
@@ -80,24 +84,26 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
     private void attempt(Attempt attempt, NodeId coordinator, int count) {
         attempts = count;
         Call call = attempt.call();
+
         IdempotencyKey origin =
                 isRetrying ? new IdempotencyKey(attempt.version(), 0, count > 1, attempt.clientId()) : null;
-        afterLatency(() -> world.runInProcess(
-                coordinator,
-                process -> process.change(
-                        call.key(),
-                        call.action(),
-                        attempt.timeout(),
-                        origin,
-                        result -> afterLatency(() -> onReply(attempt, count, result)))));
+        Consumer<Result> callback = result -> afterLatency(() -> onReply(attempt, count, result));
+        afterLatency(() -> world.runInProcess(coordinator, process -> {
+            if (usesTransactions && !isRetrying && random.nextInt(6) == 0) {
+                process.changeInTransaction(call.key(), call.action(), attempt.timeout(), callback);
+            } else {
+                process.change(call.key(), call.action(), attempt.timeout(), origin, callback);
+            }
+        }));
+
         if (isRetrying && count < MAX_ATTEMPTS) {
             world.after(retryDelay(), () -> retry(attempt, count + 1));
         }
     }
 
     private void onReply(Attempt attempt, int count, Result result) {
-        // Ignore the first attempt's reply after a retry: it may have changed nothing while a retry still applies.
-        boolean isOutdated = count == 1 && attempts > 1 && attempt.number() == operationNumber;
+        // Ignore a reply after a retry: its attempt may have changed nothing while the retry still applies.
+        boolean isOutdated = count < attempts && attempt.number() == operationNumber;
         if ((result instanceof RegisterOperation.Done && !isOutdated) || !isRetrying) {
             complete(attempt.call(), attempt.number(), attempt.invokedNanos(), result);
         } else if (count == 1 && result instanceof RegisterOperation.NotDone && operationNumber == attempt.number()) {
@@ -142,7 +148,7 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
 
     private static String counterName(RegisterAction action) {
         return switch (action) {
-            case Read ignored -> "reads at SERIAL";
+            case Read read -> read.atomic() ? "reads at SERIAL" : "reads at QUORUM";
             case RegisterAction.Write write when !write.atomic() -> "plain writes";
             case RegisterAction.Delete delete when !delete.atomic() -> "plain writes";
             case RegisterAction.Clear ignored -> "clears";

@@ -15,6 +15,7 @@ import io.murmur.simulation.register.RegisterAction.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,15 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
                 random.nextBoolean() ? 0.3 : 0);
     }
 
+    /**
+     * Returns a mix of all kinds of operations on numbers. With appends, the check could not tell which operations of
+     * unknown outcome nobody has observed, and would take too long.
+     */
+    static AtomicMix all() {
+        return new AtomicMix(
+                Stream.of(Kind.values()).filter(kind -> kind != Kind.APPEND).toList(), 0.25, 0.4, 0);
+    }
+
     /** Generates unique values for one client. */
     static final class Values {
         private final int client;
@@ -90,7 +100,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
      */
     RegisterAction action(Values values, @Nullable String lastSeen, RandomGenerator random) {
         if (random.nextDouble() < reads) {
-            return new Read();
+            return new Read(random.nextBoolean());
         }
         if (random.nextDouble() < plain) {
             return random.nextInt(4) == 0
@@ -98,7 +108,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
                     : new Write(values.next(), timeToLiveMillis(random), false);
         }
         return switch (pick(random, kinds)) {
-            case INCREMENT -> new Increment(random.nextInt(1, 4));
+            case INCREMENT -> new Increment(1);
             case APPEND ->
                 lastSeen != null && lastSeen.length() > MAX_APPEND_LENGTH
                         ? new GetAndSet(values.next(), timeToLiveMillis(random))

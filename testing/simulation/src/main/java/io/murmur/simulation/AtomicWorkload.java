@@ -18,11 +18,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload of atomic operations and linearizable reads on a few keys, through random coordinators. About half of the
- * runs add plain writes and deletes at QUORUM. Every key is read again at the end.
+ * A workload of atomic operations and of reads at SERIAL and QUORUM on a few keys, through random coordinators. About
+ * half of the runs add plain writes and deletes at QUORUM, and contended runs also add transactions. Every key is read
+ * again at the end.
  *
- * <p>The history of each key must be linearizable, so no acknowledged operation is lost and no atomic operation is
- * applied twice.
+ * <p>The history of each key must be linearizable, so no acknowledged operation is lost and none is applied twice.
  */
 public final class AtomicWorkload implements Workload {
 
@@ -50,6 +50,7 @@ public final class AtomicWorkload implements Workload {
     private static final long NANOS_PER_KEY = 150_000_000;
 
     private final Context context;
+    private final boolean isRegional;
     private final List<Key> keys;
     private final int clientCount;
     private final int operationCount;
@@ -60,14 +61,22 @@ public final class AtomicWorkload implements Workload {
     private final List<SimulatedFeedConsumer> consumers = new ArrayList<>();
 
     public AtomicWorkload(Context context) {
+        this(context, false);
+    }
+
+    /** Creates a workload that, if {@code isRegional}, uses the local levels in one of several regions. */
+    AtomicWorkload(Context context, boolean isRegional) {
+        boolean isContended = context.settings().isContended();
+        this.isRegional = isRegional;
         this.context = context;
         RandomGenerator random = context.random();
-        this.keys =
-                keys(context.seed(), random.nextInt(1, 4) + (context.settings().areValuesEvicted() ? IDLE_KEYS : 0));
-        this.clientCount = random.nextInt(2, 6);
+        this.keys = keys(
+                context.seed(),
+                random.nextInt(1, isContended ? 3 : 4) + (context.settings().areValuesEvicted() ? IDLE_KEYS : 0));
+        this.clientCount = isContended ? 6 : random.nextInt(2, 6);
         this.operationCount = random.nextInt(150, 400);
         this.pauseNanos = random.nextLong(5, 25) * 1_000_000_000 * clientCount / operationCount;
-        this.mix = AtomicMix.draw(random);
+        this.mix = isContended ? AtomicMix.all() : AtomicMix.draw(random);
         keys.forEach(key -> history.put(key, new ArrayList<>()));
     }
 
@@ -108,7 +117,8 @@ public final class AtomicWorkload implements Workload {
     }
 
     private void start(String name, ClientScript<AtomicClient.Call, RegisterOperation> script) {
-        AtomicClient client = new AtomicClient(context, name, this::add, script);
+        AtomicClient client =
+                new AtomicClient(context, context.settings().isContended() && !isRegional, name, this::add, script);
         clients.add(client);
         client.start();
     }
@@ -138,17 +148,23 @@ public final class AtomicWorkload implements Workload {
         boolean isClear = operation.action() instanceof RegisterAction.Clear;
         history.forEach((other, operations) -> {
             if (other.equals(key) || (isClear && other.cache().equals(key.cache()))) {
-                operations.add(operation);
+                operations.add(isLastWriteWins(operation.invokedNanos()) ? operation.withLastWriteWins() : operation);
             }
         });
     }
 
+    /** Returns whether plain reads and writes that start at the given time are not linearizable. */
+    private boolean isLastWriteWins(long nanos) {
+        return isRegional || context.world().hadVersion5At(nanos);
+    }
+
     private RegisterAction action(AtomicMix.Values values, @Nullable String lastSeen, RandomGenerator random) {
-        return context.settings().areCachesCleared()
+        RegisterAction action = context.settings().areCachesCleared()
                         && context.seed() % CLEAR_SEED_INTERVAL == 1
                         && random.nextInt(OPERATIONS_PER_CLEAR) == 0
                 ? new RegisterAction.Clear()
                 : mix.action(values, lastSeen, random);
+        return action instanceof Read && isLastWriteWins(context.world().nowNanos()) ? new Read() : action;
     }
 
     @Override
@@ -184,6 +200,9 @@ public final class AtomicWorkload implements Workload {
         /** Returns a delay that is usually very short, so that operations overlap, and occasionally long. */
         @Override
         public long pauseNanos() {
+            if (context.settings().isContended()) {
+                return ClientScript.contendedPauseNanos(context.world().nowNanos(), random);
+            }
             return random.nextInt(8) == 0 ? random.nextLong(16 * pauseNanos) : random.nextLong(2_000_000);
         }
 

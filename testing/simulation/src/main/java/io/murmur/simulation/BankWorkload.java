@@ -113,6 +113,11 @@ public final class BankWorkload extends AbstractWorkload {
                     // The first accounts of each kind are busier.
                     int from = random.nextInt(1 + random.nextInt(ACCOUNTS));
                     int to = (from + 1 + random.nextInt(1 + random.nextInt(ACCOUNTS - 1))) % ACCOUNTS;
+                    if (context.settings().isContended()) {
+                        // One key, and one field of the map.
+                        from = random.nextBoolean() ? 0 : KEY_ACCOUNTS;
+                        to = KEY_ACCOUNTS - from;
+                    }
                     transfers.add(
                             new Transfer(key("transfer-" + transfers.size()), from, to, random.nextLong(1, 1000)));
                     transfer(transfers.getLast(), 1);

@@ -84,6 +84,17 @@ public record Operation(
         };
     }
 
+    /** Returns whether the level makes the operation linearizable in a cluster with the given number of regions. */
+    boolean hasMajorityLevel(int regions) {
+        return !sloppy
+                && level instanceof Consistency.Named named
+                && switch (named) {
+                    case QUORUM, SERIAL -> true;
+                    case ALL, EACH_QUORUM, LOCAL_QUORUM, LOCAL_SERIAL -> regions == 1;
+                    default -> false;
+                };
+    }
+
     boolean isAcknowledgedWrite() {
         return result instanceof Written;
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,13 +26,15 @@ import org.jspecify.annotations.Nullable;
  * started after it was acknowledged and completed before the read started, all with intersecting quorums.
  *
  * <p>A value that is restamped must not jump over a write whose quorum intersects every majority, because only the
- * newest value of a majority is accepted again. Concurrent writes are exempt, since a retry may be restamped above the
- * other write, but their order is final once a read has observed it.
+ * newest value of a majority is accepted again. The reported versions do not order concurrent writes, since a retry
+ * may report a higher one. A read orders them: at any time for a write at a majority level, and after both have
+ * completed for a last-write-wins write.
  */
 final class OrderCheck {
 
     private final Function<Operation, Quorum> quorums;
     private final Function<Operation, String> formatter;
+    private final LongPredicate hadVersion5;
     private final Duration purgeAfter;
     private final boolean areValuesEvicted;
 
@@ -39,16 +42,19 @@ final class OrderCheck {
      * Creates a version-order check for a cache with the given purge and eviction behaviour.
      *
      * @param quorums returns the quorum that an operation's level guarantees
+     * @param hadVersion5 see {@link World#hadVersion5At}
      * @param purgeAfter the minimum age at which tombstones and expired values are purged
      * @param areValuesEvicted whether the cache evicts values
      * @param formatter formats an operation for violation reports
      */
     OrderCheck(
             Function<Operation, Quorum> quorums,
+            LongPredicate hadVersion5,
             Duration purgeAfter,
             boolean areValuesEvicted,
             Function<Operation, String> formatter) {
         this.quorums = quorums;
+        this.hadVersion5 = hadVersion5;
         this.purgeAfter = purgeAfter;
         this.areValuesEvicted = areValuesEvicted;
         this.formatter = formatter;
@@ -74,10 +80,16 @@ final class OrderCheck {
         return violations;
     }
 
+    /** Returns whether an operation relies only on versions. At majority levels, operations are linearizable. */
+    private boolean isLastWriteWins(QuorumOperation write) {
+        return !write.operation.hasMajorityLevel(write.quorum.owners().size())
+                || hadVersion5.test(write.operation.invokedNanos());
+    }
+
     private void checkVersions(
             List<QuorumOperation> done, List<Operation> all, PurgeRules purgeRules, List<Violation> violations) {
         for (QuorumOperation later : done) {
-            if (overlapsClear(all, later.operation)) {
+            if (isLastWriteWins(later) && overlapsClear(all, later.operation)) {
                 continue;
             }
             QuorumOperation worst = null;
@@ -148,6 +160,9 @@ final class OrderCheck {
             if (written == null) {
                 continue;
             }
+            if (!isLastWriteWins(written) && !isLastWriteWins(read)) {
+                checkTakesEffectOnce(done, written, read, result.value(), violations);
+            }
             for (QuorumOperation overwrite : writes) {
                 if (written.precedesAndIntersects(overwrite) && overwrite.precedesAndIntersects(read)) {
                     violations.add(new Violation(
@@ -166,6 +181,26 @@ final class OrderCheck {
                 }
             }
         }
+    }
+
+    /** Checks that no majority read found another value between the version of a write and that of a read of it. */
+    private void checkTakesEffectOnce(
+            List<QuorumOperation> done,
+            QuorumOperation written,
+            QuorumOperation read,
+            String value,
+            List<Violation> violations) {
+        done.stream()
+                .filter(other -> other.operation.result() instanceof Operation.Read found
+                        && found.value() != null
+                        && !found.value().equals(value)
+                        && !isLastWriteWins(other)
+                        && isBetween(other, written.operation.version(), read.operation.version()))
+                .findFirst()
+                .ifPresent(other -> violations.add(new Violation(
+                        "a majority write takes effect once",
+                        formatter.apply(written.operation) + ", then " + formatter.apply(other.operation) + ", then "
+                                + formatter.apply(read.operation))));
     }
 
     private static boolean isConcurrent(QuorumOperation one, QuorumOperation other) {

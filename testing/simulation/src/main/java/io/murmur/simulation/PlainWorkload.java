@@ -5,7 +5,13 @@ import static io.murmur.simulation.Choices.pick;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Member;
+import io.murmur.protocol.Failure;
 import io.murmur.simulation.Operation.Result;
+import io.murmur.simulation.register.LinearizabilityCheck;
+import io.murmur.simulation.register.RegisterAction;
+import io.murmur.simulation.register.RegisterOperation;
+import io.murmur.simulation.register.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,21 +56,33 @@ public final class PlainWorkload implements Workload {
 
     public PlainWorkload(Context context) {
         this.context = context;
-        this.workload = RequestGenerator.draw(
-                context.random(),
-                context.coordinators(),
-                context.levels().get(),
-                ClusterScenario.CACHE.name(),
-                ClusterScenario.coldCache(context.seed()),
-                context.settings().hasClientCaching() ? QUIET_KEYS : 0,
-                context.settings().areCachesCleared() && context.seed() % CLEAR_SEED_INTERVAL == 1
-                        ? CLEAR_FRACTION
-                        : 0);
+        this.workload = context.settings().isContended()
+                ? RequestGenerator.contended(
+                        context.coordinators(), ClusterScenario.CACHE.name(), hasOneRegion(context))
+                : RequestGenerator.draw(
+                        context.random(),
+                        context.coordinators(),
+                        context.levels().get(),
+                        ClusterScenario.CACHE.name(),
+                        ClusterScenario.coldCache(context.seed()),
+                        context.settings().hasClientCaching() ? QUIET_KEYS : 0,
+                        context.settings().areCachesCleared() && context.seed() % CLEAR_SEED_INTERVAL == 1
+                                ? CLEAR_FRACTION
+                                : 0);
         this.lister = new KeyListingClient(
                 context.world(),
                 workload.keys().stream().map(Key::cache).distinct().toList(),
                 context.coordinators(),
                 context.world().newRandom());
+    }
+
+    private static boolean hasOneRegion(Context context) {
+        return !context.isRingFixed()
+                || context.world().ring().members().stream()
+                                .map(Member::region)
+                                .distinct()
+                                .count()
+                        == 1;
     }
 
     @Override
@@ -74,7 +92,8 @@ public final class PlainWorkload implements Workload {
             String name = "client-" + number;
             start(name, workload.script(name, context.world().newRandom()));
         }
-        if (context.seed() % BURST_SEED_INTERVAL == BURST_SEED_OFFSET) {
+        if (context.seed() % BURST_SEED_INTERVAL == BURST_SEED_OFFSET
+                && !context.settings().isContended()) {
             startBurstClients();
         }
         if (context.settings().hasClientCaching()) {
@@ -163,7 +182,9 @@ public final class PlainWorkload implements Workload {
         List<Violation> violations = new ArrayList<>();
         // Consumers finish first, because they add reads to the history.
         consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
-        violations.addAll(new OrderCheck(context.quorums(), purgeAfter, areEvicted, formatter).check(history));
+        violations.addAll(
+                new OrderCheck(context.quorums(), context.world()::hadVersion5At, purgeAfter, areEvicted, formatter)
+                        .check(history));
         violations.addAll(new ValueCheck(
                         ClusterScenario.MAX_CLOCK_DRIFT,
                         Duration.ofNanos(1_000 * FaultSchedule.MAX_STRAGGLER_MICROS),
@@ -174,7 +195,41 @@ public final class PlainWorkload implements Workload {
         if (context.isRingFixed()) {
             violations.addAll(new LostWriteCheck(healedNanos, purgeAfter, areEvicted, formatter).check(history));
         }
+        if (context.settings().isContended()) {
+            for (List<Operation> operations : history.byKey()) {
+                Verdict verdict = new LinearizabilityCheck(Duration.ZERO)
+                        .check(operations.stream()
+                                .map(this::toRegisterOperation)
+                                .toList());
+                if (!(verdict instanceof Verdict.Linearizable)) {
+                    violations.add(new Violation("majority reads and writes are linearizable", verdict.toString()));
+                }
+            }
+        }
         return violations;
+    }
+
+    private RegisterOperation toRegisterOperation(Operation operation) {
+        RegisterAction action = switch (operation.action()) {
+            case Operation.Get ignored -> new RegisterAction.Read(false);
+            case Operation.Put put -> new RegisterAction.Write(put.value(), RegisterAction.FOREVER, false);
+            case Operation.Delete ignored -> new RegisterAction.Delete(false);
+        };
+        RegisterOperation.Result result = switch (operation.result()) {
+            case Operation.Read read -> new RegisterOperation.Done(read.value());
+            case Operation.Written ignored -> new RegisterOperation.Done(null);
+            case Operation.Failed failed ->
+                failed.effect() == Failure.Effect.NONE
+                        ? new RegisterOperation.NotDone(failed.reason())
+                        : new RegisterOperation.Unknown(failed.reason());
+        };
+        RegisterOperation converted = new RegisterOperation(
+                operation.client() + " at " + operation.level(),
+                action,
+                operation.invokedNanos(),
+                operation.completedNanos(),
+                result);
+        return context.world().hadVersion5At(operation.invokedNanos()) ? converted.withLastWriteWins() : converted;
     }
 
     @Override

@@ -39,15 +39,17 @@ public final class RegionWorkload implements Workload {
         world = context.world();
         random = world.newRandom();
         reader = new ClientProcess(world, Topology.idOf("~", 1), "remote-reader");
-        home = new AtomicWorkload(new Context(
-                context.seed(),
-                world,
-                context.random(),
-                () -> inRegion(context.coordinators().get(), true),
-                context.levels(),
-                context.quorums(),
-                context.isRingFixed(),
-                context.settings()));
+        home = new AtomicWorkload(
+                new Context(
+                        context.seed(),
+                        world,
+                        context.random(),
+                        () -> inRegion(context.coordinators().get(), true),
+                        context.levels(),
+                        context.quorums(),
+                        context.isRingFixed(),
+                        context.settings()),
+                true);
     }
 
     private static List<NodeId> inRegion(List<NodeId> nodes, boolean isHome) {

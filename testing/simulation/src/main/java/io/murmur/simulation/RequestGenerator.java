@@ -89,6 +89,32 @@ record RequestGenerator(
                 clears);
     }
 
+    /** Returns a workload of all kinds of requests at majority levels on two keys, with few pauses. */
+    static RequestGenerator contended(Supplier<List<NodeId>> coordinators, String cache, boolean hasOneRegion) {
+        List<Consistency> levels = hasOneRegion
+                ? List.of(
+                        Consistency.QUORUM,
+                        Consistency.LOCAL_QUORUM,
+                        Consistency.EACH_QUORUM,
+                        Consistency.ALL,
+                        Consistency.SERIAL)
+                : List.of(Consistency.QUORUM, Consistency.SERIAL);
+        return new RequestGenerator(
+                coordinators,
+                new LevelMix(levels, levels, 0, 0),
+                keys(cache, cache, "hot", 1),
+                keys(cache, cache, "cold", 1),
+                List.of(),
+                6,
+                900,
+                20_000_000,
+                0.5,
+                0.2,
+                0,
+                0.2,
+                0);
+    }
+
     private static List<Key> keys(String cache, String alternateCache, String name, int count) {
         List<Key> keys = new ArrayList<>();
         for (int i = 1; i <= count; i++) {

@@ -18,6 +18,7 @@ import java.time.Duration;
  * @param hasConsumers whether clients consume the change feed. Requires support for
  *     {@link io.murmur.protocol.ClientRequest.GetChanges}
  * @param changesReplicas whether a {@link ChangeScenario} also changes replication factors
+ * @param isContended whether all clients use the same one or two keys, with every kind of operation of the workload
  */
 public record ScenarioSettings(
         double sloppyFraction,
@@ -29,7 +30,24 @@ public record ScenarioSettings(
         CacheSizeLimit.Eviction eviction,
         boolean hasClientCaching,
         boolean hasConsumers,
-        boolean changesReplicas) {
+        boolean changesReplicas,
+        boolean isContended) {
+
+    /** Returns these settings with contended keys. Caches are not cleared, because a clear may take effect twice. */
+    public ScenarioSettings contended() {
+        return new ScenarioSettings(
+                sloppyFraction,
+                finalReadDelay,
+                purgeAfter,
+                allowsRetries,
+                false,
+                hasClockSteps,
+                eviction,
+                hasClientCaching,
+                hasConsumers,
+                changesReplicas,
+                true);
+    }
 
     boolean areValuesEvicted() {
         return eviction != CacheSizeLimit.Eviction.NONE;

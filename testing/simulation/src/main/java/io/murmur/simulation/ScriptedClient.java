@@ -79,6 +79,6 @@ abstract class ScriptedClient<C, R> {
     }
 
     final Duration retryDelay() {
-        return Duration.ofMillis(random.nextLong(50, 400));
+        return Duration.ofMillis(random.nextLong(random.nextInt(4) == 0 ? 5 : 400));
     }
 }

@@ -44,6 +44,12 @@ public interface SimulatedProcess {
         throw new UnsupportedOperationException("atomic operations");
     }
 
+    /** Executes an action without a TTL as {@link #change} does, but as a transaction. */
+    default void changeInTransaction(
+            Key key, RegisterAction action, Duration timeout, Consumer<RegisterOperation.Result> callback) {
+        throw new UnsupportedOperationException("transactions");
+    }
+
     /**
      * Reads a key at QUORUM for a client connected to this node.
      *

@@ -29,19 +29,22 @@ import org.jspecify.annotations.Nullable;
 public final class TagWorkload extends AbstractWorkload {
 
     private static final String CACHE = ClusterScenario.CACHE.name();
-    private static final List<Key> KEYS =
-            IntStream.range(0, 6).mapToObj(i -> Key.of(CACHE, "tagged-" + i)).toList();
+
     private static final List<String> TAGS = List.of("red", "green", "blue");
     private static final int CLIENTS = 4;
     private static final int OPERATIONS_PER_CLIENT = 70;
     private static final int MAX_RETRIES = 2;
 
+    private final List<Key> keys;
     private final TagHistory history = new TagHistory();
     private final Map<String, Map<String, Interval>> tagsByValue = new HashMap<>();
     private final Map<Key, String> lastSeen = new HashMap<>();
 
     public TagWorkload(Context context) {
         super(context);
+        this.keys = IntStream.range(0, context.settings().isContended() ? 1 : 6)
+                .mapToObj(i -> Key.of(CACHE, "tagged-" + i))
+                .toList();
     }
 
     @Override
@@ -51,8 +54,8 @@ public final class TagWorkload extends AbstractWorkload {
 
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
-        for (int index = 0; index < KEYS.size(); index++) {
-            new Client(CLIENTS + 1 + index, 0).read(KEYS.get(index));
+        for (int index = 0; index < keys.size(); index++) {
+            new Client(CLIENTS + 1 + index, 0).read(keys.get(index));
         }
     }
 
@@ -63,7 +66,7 @@ public final class TagWorkload extends AbstractWorkload {
 
     @Override
     public String toString() {
-        return CLIENTS + " clients, " + TAGS.size() + " tags on " + KEYS.size() + " keys";
+        return CLIENTS + " clients, " + TAGS.size() + " tags on " + keys.size() + " keys";
     }
 
     private String newValue(Map<String, Interval> tags) {
@@ -107,7 +110,7 @@ public final class TagWorkload extends AbstractWorkload {
                 return;
             }
             world.after(Duration.ofMillis(1 + random.nextInt(random.nextInt(8) == 0 ? 3_000 : 3)), () -> {
-                Key key = pick(KEYS);
+                Key key = pick(keys);
                 switch (random.nextInt(10)) {
                     case 0 -> invalidate(pick(TAGS));
                     case 1, 2, 3 -> acquireAndWrite(key, new TreeMap<>(), new ArrayList<>());
@@ -124,7 +127,7 @@ public final class TagWorkload extends AbstractWorkload {
                             id, 0, deadline, TagRecord.key(CACHE, tag), Consistency.SERIAL, false, false, origin),
                     (result, time) -> {
                         history.add(new TagHistory.Invalidation(tag, time));
-                        read(pick(KEYS));
+                        read(pick(keys));
                     });
         }
 

@@ -52,10 +52,11 @@ public final class TransactionWorkload extends AbstractWorkload {
     public TransactionWorkload(Context context) {
         super(context);
         this.clients = new Bursts(random.nextInt(3, 9), random.nextLong(200, 1_200), 8, OPERATIONS);
-        this.hotKeys = random.nextInt(5, 16);
+        boolean isContended = context.settings().isContended();
+        this.hotKeys = isContended ? 2 : random.nextInt(5, 16);
         this.generator = new TransactionGenerator(
-                world.newRandom(), hotKeys, Integer.MAX_VALUE, context.seed() % 3 == 2 ? 0.02 : 0);
-        this.clearedKey = generator.key(3);
+                world.newRandom(), hotKeys, Integer.MAX_VALUE, context.seed() % 3 == 2 && !isContended ? 0.02 : 0);
+        this.clearedKey = isContended ? "unused" : generator.key(3);
     }
 
     @Override
@@ -65,7 +66,7 @@ public final class TransactionWorkload extends AbstractWorkload {
 
     private void run(NodeId node, Runnable onDone) {
         int choice = random.nextInt(32);
-        if (choice == 0 && context.seed() % 2 == 1) {
+        if (choice == 0 && context.settings().areCachesCleared() && context.seed() % 2 == 1) {
             Request delete = new Request(Shape.PLAIN_WRITE, List.of(new ListOperation.Delete(clearedKey)));
             new Call(node, delete, isCommitted -> onDone.run()).change(new RegisterAction.Clear());
             return;
@@ -175,6 +176,7 @@ public final class TransactionWorkload extends AbstractWorkload {
         private final Request request;
         private final Consumer<Boolean> callback;
         private final long startNanos = world.nowNanos();
+        private boolean isClear;
         private boolean isEnded;
 
         /** Starts the client's timeout. The callback receives whether the request has committed. */
@@ -208,6 +210,7 @@ public final class TransactionWorkload extends AbstractWorkload {
         }
 
         void change(RegisterAction action) {
+            isClear = action instanceof RegisterAction.Clear;
             Key key = keyOf(request.operations().getFirst().key());
             world.runInProcess(node, process -> process.change(key, action, TIMEOUT, null, this::end));
         }
@@ -262,9 +265,9 @@ public final class TransactionWorkload extends AbstractWorkload {
             isEnded = true;
             world.log("lists", name + ": " + outcome + " " + operations);
             world.count((request.shape() + " " + outcome).replace('_', ' ').toLowerCase(Locale.ROOT));
-            boolean isPlainWrite = request.shape() == Shape.PLAIN_WRITE;
+            boolean isRepeatable = isClear || (request.shape() == Shape.PLAIN_WRITE && world.hadVersion5At(startNanos));
             history.add(new ListTransaction(
-                    name, null, false, operations, isPlainWrite, startNanos, world.nowNanos(), outcome));
+                    name, null, false, operations, isRepeatable, startNanos, world.nowNanos(), outcome));
             callback.accept(outcome == Outcome.COMMITTED);
         }
     }

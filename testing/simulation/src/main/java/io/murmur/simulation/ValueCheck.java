@@ -122,8 +122,9 @@ final class ValueCheck {
                 boolean mayHaveExpired = ttlNanos != null
                         && read.completedNanos() + driftNanos >= matchingWrite.invokedNanos() + ttlNanos;
                 boolean mayBeDeleted = operations.stream()
-                        .anyMatch(other ->
-                                other.action() instanceof Operation.Delete && mayShareVersion(other, matchingWrite));
+                        .anyMatch(other -> !other.equals(matchingWrite)
+                                && (other.action() instanceof Operation.Delete || timeToLiveNanos(other) != null)
+                                && mayShareVersion(other, matchingWrite));
                 if (!mayHaveExpired && !mayBeDeleted) {
                     violate("a read matches the acknowledged write with its version", matchingWrite, read);
                 }
@@ -140,10 +141,12 @@ final class ValueCheck {
         /**
          * Returns whether two writes may have the same version. A node whose clock is behind may reuse a version that
          * it lost in a crash, and the cell merge breaks the tie. Only the version of an unacknowledged write can be
-         * lost.
+         * lost. A write at a majority level reports a ballot, under which a later write may have replaced it.
          */
-        private boolean mayShareVersion(Operation unacknowledged, Operation write) {
-            return !unacknowledged.isDone() && unacknowledged.coordinator().equals(write.coordinator());
+        private boolean mayShareVersion(Operation other, Operation write) {
+            boolean isEarlier = other.isDone() && other.hasMajorityLevel(1) && other.precedes(write);
+            return (write.hasMajorityLevel(1) && !isEarlier && !write.precedes(other))
+                    || (!other.isDone() && other.coordinator().equals(write.coordinator()));
         }
 
         private void violate(String invariant, Operation... evidence) {

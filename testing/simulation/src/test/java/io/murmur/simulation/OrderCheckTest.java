@@ -69,7 +69,7 @@ class OrderCheckTest {
 
     @Test
     void detectsRestampThatHidesAcknowledgedWrite() {
-        history.during(0, 9).put("x", 10);
+        history.during(0, 9).at(Consistency.TWO).put("x", 10);
         history.during(1, 8).put("y", 20);
         history.during(10, 11).reads("y", 20);
         history.during(12, 13).reads("y", 25);
@@ -80,8 +80,27 @@ class OrderCheckTest {
     }
 
     @Test
-    void allowsEitherConcurrentWriteToWin() {
+    void detectsMajorityWriteThatJumpsOverConcurrentWrite() {
         history.during(0, 9).put("x", 10);
+        history.during(1, 8).put("y", 20);
+        history.during(2, 3).reads("y", 20);
+        history.during(14, 15).reads("x", 30);
+
+        assertThat(history.orderViolations()).containsExactly("a majority write takes effect once");
+    }
+
+    @Test
+    void detectsLostMajorityWriteDuringFailedDelete() {
+        history.during(0, 1).put("x", 50);
+        history.during(2, 5).deleteFails();
+        history.during(3, 4).put("y", 40);
+
+        assertThat(history.orderViolations()).containsExactly(LOST);
+    }
+
+    @Test
+    void allowsEitherConcurrentWriteToWinAtNumberedLevel() {
+        history.during(0, 9).at(Consistency.TWO).put("x", 10);
         history.during(1, 8).put("y", 20);
         history.during(14, 15).reads("x", 30);
 

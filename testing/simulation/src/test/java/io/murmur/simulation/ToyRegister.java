@@ -52,6 +52,7 @@ final class ToyRegister implements SimulatedProcess {
             CacheSizeLimit.Eviction.NONE,
             false,
             false,
+            false,
             false);
 
     enum Bug {

@@ -79,6 +79,17 @@ class ValueCheckTest {
     }
 
     @Test
+    void onlyMajorityWriteMayReportVersionOfConcurrentWrite() {
+        history.during(0, 3).put("x", 10);
+        history.during(1, 3).put("y", 10);
+        history.during(4, 5).reads("x", 10);
+        assertThat(history.valueViolations()).isEmpty();
+
+        history.during(1, 3).at(Consistency.TWO).put("z", 10);
+        assertThat(history.valueViolations()).containsExactly(VALUE_MISMATCH);
+    }
+
+    @Test
     void allowsEarlierVersionOfInFlightWrite() {
         history.during(0, 9).put("x", 30);
         history.during(2, 3).reads("x", 10);

@@ -37,8 +37,8 @@ public final class ListAppendCheck {
         Map<String, BarrierOrder> connections = new HashMap<>();
         for (ListTransaction transaction : history) {
             Node firstEffect = graph.newNode(transaction);
-            Node node = transaction.isPlainWrite() ? graph.newNode(transaction) : firstEffect;
-            if (transaction.isPlainWrite()) {
+            Node node = transaction.isRepeatable() ? graph.newNode(transaction) : firstEffect;
+            if (transaction.isRepeatable()) {
                 firstEffect.precede(node);
             }
             realTime.addAfterEarlierPoints(firstEffect, transaction.startNanos());

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param isBarrier whether this transaction also takes effect after all earlier ones of its connection, and before all
  *     later ones, whatever their keys
  * @param operations the operations in program order. Reads have results only if the transaction has committed
- * @param isPlainWrite whether this is a plain write of one key, which may take effect several times before it ends
+ * @param isRepeatable whether this is a last-write-wins write of one key, such as a clear, which may take effect
+ *     several times before it ends
  * @param startNanos a time before the request was sent. All transactions of a history must use the same clock
  * @param endNanos a time after the client received the result or stopped waiting
  */
@@ -24,7 +25,7 @@ public record ListTransaction(
         @Nullable String connection,
         boolean isBarrier,
         List<ListOperation> operations,
-        boolean isPlainWrite,
+        boolean isRepeatable,
         long startNanos,
         long endNanos,
         Outcome outcome) {
@@ -61,7 +62,7 @@ public record ListTransaction(
                 Locale.ROOT,
                 "%s (%s%s, %.3f to %.3f ms): %s%s",
                 name,
-                isPlainWrite ? "plain write, " : "",
+                isRepeatable ? "repeatable, " : "",
                 outcome.name().toLowerCase(Locale.ROOT),
                 startNanos / 1e6,
                 endNanos / 1e6,

@@ -64,7 +64,7 @@ public final class TransactionGenerator {
     /**
      * Creates a generator.
      *
-     * @param hotKeys at least 4
+     * @param hotKeys at least 4, or 2 for requests that use no other keys
      * @param requestsPerKeySet the number of requests after which new keys are used, which keeps the lists short
      * @param largeFraction the fraction of {@link Shape#LARGE} requests
      */
@@ -136,6 +136,9 @@ public final class TransactionGenerator {
     /** Returns the current key with the given number. The lowest numbers are the hot keys. */
     public synchronized String key(int number) {
         int keySet = requests / requestsPerKeySet;
+        if (hotKeys == 2) {
+            return "k" + keySet + "-" + number % 2;
+        }
         return (number < KEYS_IN_ONE_SLOT ? "{k" + keySet + "}" : "k" + keySet) + "-" + number;
     }
 

@@ -230,7 +230,7 @@ final class VersionOrder {
             return true;
         }
         ListTransaction writer = version.transaction();
-        if (writer.isPlainWrite() && access.transaction().startNanos() <= writer.latestNanos()) {
+        if (writer.isRepeatable() && access.transaction().startNanos() <= writer.latestNanos()) {
             version.firstEffect().precede(access.node(), Dependency.WRITE_READ, key);
             // A read that spans the end of the write may or may not belong to the chain of the last effect.
             if (access.isWrite() || access.transaction().latestNanos() < writer.latestNanos()) {
@@ -338,7 +338,7 @@ final class VersionOrder {
         // The last effect of a plain write is placed after the reads of its value that ended earlier, so it precedes
         // only the accesses of other versions.
         Chain chain = chains.get(access);
-        if (write.transaction().isPlainWrite() && chain != null && !chain.equals(chains.get(write))) {
+        if (write.transaction().isRepeatable() && chain != null && !chain.equals(chains.get(write))) {
             Node witness = graph.newWitness(access.transaction());
             write.node().precede(witness, Dependency.CONNECTION, key);
             witness.precede(chain.first.node());

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A value with a TTL may expire as soon as the fastest clock allows, and must expire by the slowest clock. It
  *       must not reappear.
  *   <li>An evictable value may disappear at any time, and must not reappear either.
- *   <li>A {@linkplain RegisterAction#isRepeatable repeatable} operation may be linearized several times.
+ *   <li>A {@linkplain RegisterOperation#isRepeatable repeatable} operation may be linearized several times.
  * </ul>
  */
 public final class LinearizabilityCheck {
@@ -106,7 +106,8 @@ public final class LinearizabilityCheck {
                                 operation.action(),
                                 operation.invokedNanos(),
                                 nanos,
-                                new Unknown("in flight")))
+                                new Unknown("in flight"),
+                                operation.isRepeatable()))
                 .sorted(Comparator.comparingLong(RegisterOperation::completedNanos))
                 .toList();
     }
@@ -169,6 +170,11 @@ public final class LinearizabilityCheck {
                 return false;
             }
             long earliestCompletion = earliestCompletion();
+            int read = matchingRead(state, earliestCompletion);
+            if (read >= 0) {
+                // A read changes nothing, so no order gains from postponing it.
+                return tryOperation(read, state, true);
+            }
             return trySuccessfulOperations(state, earliestCompletion)
                     || ((mayExpire(state, earliestCompletion) || mayBeEvicted(state)) && search(State.EMPTY))
                     || tryOptionalOperations(state, earliestCompletion);
@@ -217,6 +223,22 @@ public final class LinearizabilityCheck {
             return end;
         }
 
+        /** Returns the index of a read that may come next and has returned the current value, or -1. */
+        private int matchingRead(State state, long earliestCompletion) {
+            for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
+                RegisterOperation operation = operations.get(i);
+                if (operation.invokedNanos() > earliestCompletion) {
+                    break;
+                }
+                if (operation.action() instanceof RegisterAction.Read
+                        && operation.result().equals(new Done(state.value()))
+                        && isPossible(state, operation)) {
+                    return i;
+                }
+            }
+            return -1;
+        }
+
         private boolean trySuccessfulOperations(State state, long earliestCompletion) {
             for (int i = linearized.nextClearBit(0); i < operations.size(); i = linearized.nextClearBit(i + 1)) {
                 RegisterOperation operation = operations.get(i);
@@ -241,7 +263,7 @@ public final class LinearizabilityCheck {
                 if (operation.invokedNanos() > earliestCompletion) {
                     break;
                 }
-                boolean isConsumed = !operation.action().isRepeatable();
+                boolean isConsumed = !operation.isRepeatable();
                 boolean isOptional = !operation.isDone() || !isConsumed;
                 if (isOptional && isPossible(state, operation) && !hasEquivalent(i)) {
                     State next = after(i, operation.action().apply(state.value()), state);

@@ -19,15 +19,16 @@ public sealed interface RegisterAction {
     RegisterEffect apply(@Nullable String current);
 
     /**
-     * Returns whether the action may take effect several times before it completes. A plain write is restamped after a
-     * conflict, and its earlier version may already have been read.
+     * Returns the current value.
+     *
+     * @param atomic true for a read at SERIAL, false for a read at QUORUM
      */
-    default boolean isRepeatable() {
-        return false;
-    }
+    record Read(boolean atomic) implements RegisterAction {
+        /** Creates a read at SERIAL. */
+        public Read() {
+            this(true);
+        }
 
-    /** Returns the current value. */
-    record Read() implements RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
             return new RegisterEffect.Keep(current);
@@ -44,11 +45,6 @@ public sealed interface RegisterAction {
         public RegisterEffect apply(@Nullable String current) {
             return RegisterEffect.Put.of(value, timeToLiveMillis, null);
         }
-
-        @Override
-        public boolean isRepeatable() {
-            return !atomic;
-        }
     }
 
     /**
@@ -61,11 +57,6 @@ public sealed interface RegisterAction {
         public RegisterEffect apply(@Nullable String current) {
             return new RegisterEffect.Remove(null);
         }
-
-        @Override
-        public boolean isRepeatable() {
-            return !atomic;
-        }
     }
 
     /** Clears the key's cache, which acts as a plain delete of every key. */
@@ -73,11 +64,6 @@ public sealed interface RegisterAction {
         @Override
         public RegisterEffect apply(@Nullable String current) {
             return new RegisterEffect.Remove(null);
-        }
-
-        @Override
-        public boolean isRepeatable() {
-            return true;
         }
     }
 

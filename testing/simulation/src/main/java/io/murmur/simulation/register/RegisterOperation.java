@@ -9,9 +9,29 @@ import org.jspecify.annotations.Nullable;
  * @param client the client's display name
  * @param invokedNanos a time before the request was sent. All operations of a history must use the same clock
  * @param completedNanos a time after the client received the result or timed out
+ * @param isRepeatable whether the operation is a last-write-wins write, which may take effect several times before it
+ *     completes: it gets a higher version after a conflict, and its earlier version may already have been read
  */
 public record RegisterOperation(
-        String client, RegisterAction action, long invokedNanos, long completedNanos, Result result) {
+        String client,
+        RegisterAction action,
+        long invokedNanos,
+        long completedNanos,
+        Result result,
+        boolean isRepeatable) {
+
+    /** Creates an operation at a majority level, where only a clear is repeatable. */
+    public RegisterOperation(
+            String client, RegisterAction action, long invokedNanos, long completedNanos, Result result) {
+        this(client, action, invokedNanos, completedNanos, result, action instanceof RegisterAction.Clear);
+    }
+
+    /** Returns this operation for a cluster in which plain writes and deletes are last-write-wins. */
+    public RegisterOperation withLastWriteWins() {
+        boolean isPlain = (action instanceof RegisterAction.Write write && !write.atomic())
+                || (action instanceof RegisterAction.Delete delete && !delete.atomic());
+        return new RegisterOperation(client, action, invokedNanos, completedNanos, result, isRepeatable || isPlain);
+    }
 
     /** The outcome that the client observed. */
     public sealed interface Result {}

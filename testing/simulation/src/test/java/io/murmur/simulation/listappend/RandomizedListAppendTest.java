@@ -125,7 +125,7 @@ class RandomizedListAppendTest {
                                 transaction.connection(),
                                 transaction.isBarrier(),
                                 results,
-                                transaction.isPlainWrite(),
+                                transaction.isRepeatable(),
                                 transaction.startNanos(),
                                 transaction.endNanos(),
                                 transaction.outcome()));

@@ -61,7 +61,7 @@ final class BruteForceCheck {
             long end = isDone ? operation.completedNanos() : NEVER;
             Event last = new Event(operation, operation.invokedNanos(), end, isDone, null, null);
             List<Event> occurrences = new ArrayList<>(List.of(last));
-            for (int i = 0; operation.action().isRepeatable() && i < REPEATS; i++) {
+            for (int i = 0; operation.isRepeatable() && i < REPEATS; i++) {
                 occurrences.add(new Event(operation, operation.invokedNanos(), end, false, null, isDone ? last : null));
             }
             events.addAll(occurrences);

@@ -89,13 +89,15 @@ class LinearizabilityCheckTest {
     }
 
     @Test
-    void inFlightPlainWriteMayApplyTwice() {
+    void inFlightWriteMayApplyTwiceOnlyWithLastWriteWins() {
         during(0, 10, new Write("a", FOREVER, false), NOTHING);
         during(1, 2, new Read(), returned("a"));
         during(3, 4, write("b"), NOTHING);
         during(5, 6, new Read(), returned("b"));
         during(7, 8, new Read(), returned("a"));
+        assertNotLinearizable();
 
+        history.replaceAll(RegisterOperation::withLastWriteWins);
         assertLinearizable();
     }
 
@@ -247,6 +249,7 @@ class LinearizabilityCheckTest {
     @Test
     void detectsPlainWriteReappliedAfterAcknowledgement() {
         during(0, 2, new Write("a", FOREVER, false), NOTHING);
+        history.replaceAll(RegisterOperation::withLastWriteWins);
         during(3, 4, write("b"), NOTHING);
         during(5, 6, new Read(), returned("a"));
 

@@ -18,6 +18,7 @@ class RandomizedLinearizabilityTest {
         for (int seed = 0; seed < HISTORIES; seed++) {
             List<RegisterOperation> history = RandomHistory.small(new SplittableRandom(seed)).stream()
                     .map(RandomizedLinearizabilityTest::inMillis)
+                    .map(RegisterOperation::withLastWriteWins)
                     .toList();
             Verdict verdict = new LinearizabilityCheck(Duration.ofMillis(1)).check(history);
             boolean expected = BruteForceCheck.isLinearizable(history, 1_000_000);

@@ -220,9 +220,7 @@ final class ListAppendClient implements AutoCloseable {
     private void record(Call call, long startNanos, Outcome outcome, @Nullable List<ListOperation> results) {
         List<ListOperation> all = results == null ? call.request().operations() : results;
         long endNanos = now();
-        // MSET of one key is a SET.
-        boolean isPlainWrite =
-                call.request().shape() == Shape.PLAIN_WRITE || (call.form() == Form.MSET && all.size() == 1);
+
         for (List<ListOperation> operations :
                 call.form() == Form.MGET ? all.stream().map(List::of).toList() : List.of(all)) {
             // A new connection can keep the name: it starts after the committed requests of the old one have ended.
@@ -231,7 +229,7 @@ final class ListAppendClient implements AutoCloseable {
                     name,
                     call.form() == Form.MULTI || call.form() == Form.EVAL_WITHOUT_KEYS,
                     operations,
-                    isPlainWrite,
+                    false,
                     startNanos,
                     endNanos,
                     outcome));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Relays the connections between nodes, so that a test can cut a node off from its peers without root privileges. Each
@@ -18,14 +19,20 @@ import java.util.concurrent.CompletableFuture;
  * resolve the same name to the nodes themselves, so they still reach a node that is cut off.
  */
 final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
-    private static final int NO_NODE = -1;
 
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final Path folder;
     private volatile CompletableFuture<Boolean> healed = CompletableFuture.completedFuture(true);
-    private volatile int isolated = NO_NODE;
+    private volatile Predicate<List<Integer>> isCut = ends -> false;
+    private final long skewMillis;
 
     PeerRelays(Path folder, int basePort) throws IOException {
+        this(folder, basePort, 0);
+    }
+
+    /** Also sets the first node's clock ahead by {@code skewMillis}, and the third node's clock behind by as much. */
+    PeerRelays(Path folder, int basePort, long skewMillis) throws IOException {
+        this.skewMillis = skewMillis;
         this.folder = folder;
         for (int from = 0; from < Nodes.FOUNDERS; from++) {
             String address = "127.0.1." + (from + 1);
@@ -57,17 +64,27 @@ final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
     public List<String> run(int node, List<String> command) {
         List<String> withHosts = new ArrayList<>(command);
         withHosts.add(1, "-Djdk.net.hosts.file=" + hostsFile(node));
+        withHosts.add(1, "-Dmurmur.test.clock-skew-millis=" + (1 - node) * skewMillis);
         return withHosts;
     }
 
     /** Holds back all data between a node and its peers while the action runs. The connections stay open. */
     void whileCutOff(int node, Nodes.Action action) throws Exception {
+        whileCut(ends -> ends.contains(node), action);
+    }
+
+    /** Holds back all data between two nodes while the action runs. */
+    void whileLinkIsCut(int one, int other, Nodes.Action action) throws Exception {
+        whileCut(ends -> ends.contains(one) && ends.contains(other), action);
+    }
+
+    private void whileCut(Predicate<List<Integer>> links, Nodes.Action action) throws Exception {
         healed = new CompletableFuture<>();
-        isolated = node;
+        isCut = links;
         try {
             action.run();
         } finally {
-            isolated = NO_NODE;
+            isCut = ends -> false;
             healed.complete(true);
         }
     }
@@ -111,7 +128,7 @@ final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
             to.setTcpNoDelay(true);
             InputStream in = from.getInputStream();
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                if (ends.contains(isolated)) {
+                if (isCut.test(ends)) {
                     healed.join();
                 }
                 to.getOutputStream().write(buffer, 0, length);
