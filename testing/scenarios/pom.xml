@@ -33,6 +33,10 @@
     </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
+      <artifactId>murmur-client-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
       <artifactId>murmur-simulation</artifactId>
     </dependency>
     <dependency>

@@ -9,6 +9,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.RequestObserver;
 import io.murmur.client.internal.connection.ClientLoop;
+import io.murmur.client.internal.connection.NettyEnvironment;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultCredentials;
@@ -250,7 +251,8 @@ public final class DefaultClientBuilder implements MurmurClient.Builder {
                 clock,
                 MessageCodec::forClient,
                 WireWriter.zeroCopy());
-        Router router = new Router(loop, settings, region, zone, maxInFlight, minAttemptTimeout, seeds, observer);
+        Router router = new Router(
+                new NettyEnvironment(loop, settings), region, zone, maxInFlight, minAttemptTimeout, seeds, observer);
         DefaultMurmurClient client = new DefaultMurmurClient(loop, router, clock, requestTimeout, serialLevel);
         router.start();
         if (!waitsForNodes) {

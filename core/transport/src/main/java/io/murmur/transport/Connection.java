@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to its event loop, except for {@link #isReady} and {@link #lastReason}.
  */
-public final class Connection {
+public final class Connection implements OutboundConnection {
 
     private static final long INITIAL_BACKOFF_MILLIS = 20;
     private static final long MAX_BACKOFF_MILLIS = 500;
@@ -162,10 +162,12 @@ public final class Connection {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
+    @Override
     public String address() {
         return address;
     }
 
+    @Override
     public boolean isReady() {
         return ready;
     }
@@ -179,11 +181,13 @@ public final class Connection {
     }
 
     /** Returns a human-readable reason why the connection is not ready. */
+    @Override
     public String lastReason() {
         return lastReason;
     }
 
     /** Returns the category of {@link #lastReason}. */
+    @Override
     public FailureKind failureKind() {
         return failureKind;
     }
@@ -194,6 +198,7 @@ public final class Connection {
     }
 
     /** Starts connecting, unless the connection is already established, connecting or closed. */
+    @Override
     public void connect() {
         if (channel == null) {
             startAttempt();
@@ -252,6 +257,7 @@ public final class Connection {
     }
 
     /** Queues a message. Returns false, and sends nothing, if the connection is not ready or its queue is full. */
+    @Override
     public boolean send(Message message) {
         Outbox out = outbox;
         return ready && out != null && out.send(message);
@@ -263,6 +269,7 @@ public final class Connection {
     }
 
     /** Returns the sequence number of the socket write that carries the last message; see {@link #mayHaveBeenSent}. */
+    @Override
     public long lastWrite() {
         return outbox == null ? 0 : firstWrite + outbox.lastWrite();
     }
@@ -271,6 +278,7 @@ public final class Connection {
      * Returns whether any byte of a write may have reached the remote node. Valid until {@link Listener#onDisconnected}
      * returns.
      */
+    @Override
     public boolean mayHaveBeenSent(long write) {
         return outbox != null && (write < firstWrite || outbox.mayHaveBeenSent(write - firstWrite));
     }
@@ -282,6 +290,7 @@ public final class Connection {
     }
 
     /** Closes the socket. The connection then reconnects as it does after a failure. */
+    @Override
     public void disconnect() {
         ready = false;
         if (channel != null) {
@@ -290,6 +299,7 @@ public final class Connection {
     }
 
     /** Closes the connection permanently, and cancels its timers. */
+    @Override
     public void close() {
         closed = true;
         cancelConnecting.run();
@@ -300,6 +310,7 @@ public final class Connection {
     }
 
     /** Returns a future that completes after {@link #close}, once the listener has been notified of the lost socket. */
+    @Override
     public CompletableFuture<Void> terminated() {
         return terminated;
     }

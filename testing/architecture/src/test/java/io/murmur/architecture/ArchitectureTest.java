@@ -73,6 +73,10 @@ class ArchitectureTest {
         "io.murmur.benchmarks.."
     };
 
+    /** Runs the client's router in the simulator, and replaces its connections. */
+    private static final DescribedPredicate<JavaClass> SIMULATED_CLIENT = DescribedPredicate.describe(
+            "simulate the Java client", type -> topLevel(type).getSimpleName().equals("SimulatedJavaClient"));
+
     private static ArchRule only(String library, String... packages) {
         return noClasses()
                 .that(not(resideInAnyPackage(packages)))
@@ -151,6 +155,7 @@ class ArchitectureTest {
         only("io.murmur.client.internal..", "io.murmur.client..")
                 .check(MURMUR.that(not(JavaClass.Predicates.simpleName("TransferClient")
                         .or(JavaClass.Predicates.simpleName("BulkEntryWriter"))
+                        .or(SIMULATED_CLIENT)
                         .or(JavaClass.Predicates.simpleName("MurmurDataset")))));
     }
 
@@ -233,7 +238,7 @@ class ArchitectureTest {
     @Test
     void onlyNetworkModulesUseNettyAndTheTransport() {
         only("io.netty..", NETWORK_PACKAGES).check(MURMUR);
-        only("io.murmur.transport..", NETWORK_PACKAGES).check(MURMUR);
+        only("io.murmur.transport..", NETWORK_PACKAGES).check(MURMUR.that(not(SIMULATED_CLIENT)));
     }
 
     @Test

@@ -653,10 +653,7 @@ final class MurmurProcess implements SimulatedProcess {
         if (ring == null || isStopping) {
             callback.accept(new RegisterOperation.NotDone("not served"));
         } else {
-            if (profile == SimulationProfile.OLD_MARKS) {
-                SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
-            }
-            mutant.beforeChange(key, engine.shardOf(key).quorum().context());
+            beforeChange(key, ring);
             long now = environment.clock().monotonicNanos();
             IdempotencyKey localOrigin = origin == null
                     ? null
@@ -664,6 +661,13 @@ final class MurmurProcess implements SimulatedProcess {
                             new IdempotencyKey(origin.version(), now, origin.isRetry(), origin.clientId()));
             calls.call(key, action, now + timeout.toNanos(), localOrigin, callback);
         }
+    }
+
+    private void beforeChange(Key key, Ring ring) {
+        if (profile == SimulationProfile.OLD_MARKS) {
+            SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
+        }
+        mutant.beforeChange(key, engine.shardOf(key).quorum().context());
     }
 
     @Override
@@ -847,6 +851,9 @@ final class MurmurProcess implements SimulatedProcess {
                 if (engine.ring() == null || isStopping) {
                     reply.accept(unavailableReply(request));
                 } else {
+                    if (request instanceof ClientRequest.OneKey oneKey) {
+                        beforeChange(oneKey.key(), Objects.requireNonNull(engine.ring()));
+                    }
                     currentRequest = request;
                     engine.call(
                             mutant.mutateClientRequest(request, environment),

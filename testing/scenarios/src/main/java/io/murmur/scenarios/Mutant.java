@@ -3675,6 +3675,18 @@ enum Mutant {
 
     /** Returns the client request as the coordinator receives it. */
     ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+        if (request instanceof ClientRequest.AtomicUpdate it && it.origin() != null) {
+            return new ClientRequest.AtomicUpdate(
+                    it.id(),
+                    it.epoch(),
+                    it.deadlineNanos(),
+                    it.key(),
+                    it.operation(),
+                    it.traced(),
+                    mutateOrigin(it.origin()),
+                    it.tags(),
+                    it.level());
+        }
         return request instanceof ClientRequest.Commit commit ? mutateCommit(commit, environment) : request;
     }
 

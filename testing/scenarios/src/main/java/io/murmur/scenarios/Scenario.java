@@ -157,8 +157,8 @@ enum Scenario {
     }
 
     private static Simulation healing(SimulationProfile profile, boolean hasConsumers) {
-        return (seed, mutant, transcript) ->
-                HealingScenario.run(seed, hasConsumers, MurmurProcess.with(mutant, profile), transcript);
+        return (seed, mutant, transcript) -> HealingScenario.run(
+                seed, hasConsumers, SimulatedJavaClient::new, MurmurProcess.with(mutant, profile), transcript);
     }
 
     private static Simulation cuts(boolean hasConsumers) {

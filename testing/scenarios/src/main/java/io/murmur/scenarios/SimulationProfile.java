@@ -132,7 +132,7 @@ enum SimulationProfile {
                 sloppyFraction,
                 settling,
                 purgeAfter,
-                true,
+                SimulatedJavaClient::new,
                 true,
                 true,
                 eviction,

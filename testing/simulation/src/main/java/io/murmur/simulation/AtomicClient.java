@@ -1,12 +1,9 @@
 package io.murmur.simulation;
 
-import static io.murmur.simulation.Choices.pick;
-
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.Version;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Read;
 import io.murmur.simulation.register.RegisterOperation;
@@ -15,11 +12,10 @@ import io.murmur.simulation.register.RegisterOperation.Unknown;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A scripted client that runs atomic operations. It calls nodes directly, so requests and replies are delayed, but lost
- * only if the node dies. It skips an operation whose coordinator is down.
+ * A scripted client that runs atomic operations. Without the Java client, it calls nodes directly, so requests and
+ * replies are delayed, but lost only if the node dies. It skips an operation whose coordinator is down.
  */
 final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOperation> {
 
@@ -27,11 +23,8 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
     private static final Duration NODE_DOWN_BACKOFF = Duration.ofMillis(50);
 
     private final BiConsumer<Key, RegisterOperation> history;
-    private final long skewMillis;
     private final boolean usesTransactions;
-    private int attempts;
-    private int operationNumber;
-    private @Nullable Timer timeoutTimer;
+    private final RegisterRequests requests;
 
     /**
      * An operation to run.
@@ -42,19 +35,21 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
 
     AtomicClient(
             Workload.Context context,
-            boolean usesTransactions,
+            boolean isRegional,
             String name,
             BiConsumer<Key, RegisterOperation> history,
             ClientScript<Call, RegisterOperation> script) {
         super(
                 context.world(),
+                new NodeId(-1, name.hashCode()),
                 name,
                 script,
-                context.coordinators(),
-                context.settings().allowsRetries());
+                context.settings().javaClient());
         this.history = history;
-        this.usesTransactions = usesTransactions;
-        this.skewMillis = random.nextLong(-100, 100);
+        this.usesTransactions = context.settings().isContended() && !isRegional;
+        this.requests = isRegional
+                ? new RegisterRequests(Consistency.LOCAL_QUORUM, Consistency.LOCAL_SERIAL)
+                : new RegisterRequests(Consistency.QUORUM, Consistency.SERIAL);
     }
 
     @Override
@@ -63,72 +58,47 @@ final class AtomicClient extends ScriptedClient<AtomicClient.Call, RegisterOpera
             world.after(NODE_DOWN_BACKOFF, this::next);
             return;
         }
-        int number = ++operationNumber;
         long invokedNanos = world.nowNanos();
-        Duration timeout = Duration.ofMillis(random.nextLong(
-                200, ClusterScenario.CLIENT_TIMEOUT.minusMillis(100).toMillis()));
         world.log(
                 name,
                 call.action() + " of " + TranscriptFormatter.text(call.key()) + " by "
                         + world.formatter().of(call.coordinator()));
-        timeoutTimer = world.after(
-                ClusterScenario.CLIENT_TIMEOUT, () -> complete(call, number, invokedNanos, new Unknown("no reply")));
-        // As with real clients, the version includes the client's ID, because timestamps may collide.
-        Version version = stamp(skewMillis, new NodeId(1, name.hashCode()));
-        attempt(new Attempt(call, number, invokedNanos, version, world.clientId(name), timeout), call.coordinator(), 1);
+        // Only Redis clients can append.
+        if (isJavaClient && !(call.action() instanceof RegisterAction.Append)) {
+            library.call(
+                    call.coordinator(),
+                    requests.of(call.key(), call.action()),
+                    outcome -> complete(call, invokedNanos, RegisterRequests.resultOf(call.action(), outcome)));
+        } else {
+            callDirectly(call, invokedNanos);
+        }
     }
 
-    private record Attempt(
-            Call call, int number, long invokedNanos, Version version, long clientId, Duration timeout) {}
-
-    private void attempt(Attempt attempt, NodeId coordinator, int count) {
-        attempts = count;
-        Call call = attempt.call();
-
-        IdempotencyKey origin =
-                isRetrying ? new IdempotencyKey(attempt.version(), 0, count > 1, attempt.clientId()) : null;
-        Consumer<Result> callback = result -> afterLatency(() -> onReply(attempt, count, result));
-        afterLatency(() -> world.runInProcess(coordinator, process -> {
-            if (usesTransactions && !isRetrying && random.nextInt(6) == 0) {
-                process.changeInTransaction(call.key(), call.action(), attempt.timeout(), callback);
+    private void callDirectly(Call call, long invokedNanos) {
+        Duration timeout = Duration.ofMillis(random.nextLong(
+                200, ClusterScenario.CLIENT_TIMEOUT.minusMillis(100).toMillis()));
+        Timer timer = world.after(
+                ClusterScenario.CLIENT_TIMEOUT, () -> complete(call, invokedNanos, new Unknown("no reply")));
+        Consumer<Result> callback = result -> afterLatency(() -> {
+            if (world.nowNanos() - invokedNanos < ClusterScenario.CLIENT_TIMEOUT.toNanos()) {
+                timer.cancel();
+                complete(call, invokedNanos, result);
+            }
+        });
+        afterLatency(() -> world.runInProcess(call.coordinator(), process -> {
+            if (usesTransactions && random.nextInt(6) == 0) {
+                process.changeInTransaction(call.key(), call.action(), timeout, callback);
             } else {
-                process.change(call.key(), call.action(), attempt.timeout(), origin, callback);
+                process.change(call.key(), call.action(), timeout, null, callback);
             }
         }));
-
-        if (isRetrying && count < MAX_ATTEMPTS) {
-            world.after(retryDelay(), () -> retry(attempt, count + 1));
-        }
-    }
-
-    private void onReply(Attempt attempt, int count, Result result) {
-        // Ignore a reply after a retry: its attempt may have changed nothing while the retry still applies.
-        boolean isOutdated = count < attempts && attempt.number() == operationNumber;
-        if ((result instanceof RegisterOperation.Done && !isOutdated) || !isRetrying) {
-            complete(attempt.call(), attempt.number(), attempt.invokedNanos(), result);
-        } else if (count == 1 && result instanceof RegisterOperation.NotDone && operationNumber == attempt.number()) {
-            // The rejection is not final, because a retry may already be in flight.
-            world.count("operations rejected on the first attempt");
-        }
-    }
-
-    private void retry(Attempt attempt, int count) {
-        if (attempt.number() == operationNumber && timeoutTimer != null) {
-            world.count("operations retried");
-            attempt(attempt, pick(random, coordinators.get()), count);
-        }
     }
 
     private void afterLatency(Runnable arrival) {
         world.after(Duration.ofNanos(random.nextLong(MAX_LATENCY_NANOS)), arrival);
     }
 
-    private void complete(Call call, int number, long invokedNanos, Result result) {
-        if (number != operationNumber || timeoutTimer == null) {
-            return;
-        }
-        timeoutTimer.cancel();
-        timeoutTimer = null;
+    private void complete(Call call, long invokedNanos, Result result) {
         RegisterOperation operation = new RegisterOperation(
                 name + " at " + world.formatter().of(call.coordinator()),
                 call.action(),

@@ -74,7 +74,7 @@ public final class AtomicWorkload implements Workload {
                 context.seed(),
                 random.nextInt(1, isContended ? 3 : 4) + (context.settings().areValuesEvicted() ? IDLE_KEYS : 0));
         this.clientCount = isContended ? 6 : random.nextInt(2, 6);
-        this.operationCount = random.nextInt(150, 400);
+        this.operationCount = isContended ? 900 : random.nextInt(150, 400);
         this.pauseNanos = random.nextLong(5, 25) * 1_000_000_000 * clientCount / operationCount;
         this.mix = isContended ? AtomicMix.all() : AtomicMix.draw(random);
         keys.forEach(key -> history.put(key, new ArrayList<>()));
@@ -117,8 +117,7 @@ public final class AtomicWorkload implements Workload {
     }
 
     private void start(String name, ClientScript<AtomicClient.Call, RegisterOperation> script) {
-        AtomicClient client =
-                new AtomicClient(context, context.settings().isContended() && !isRegional, name, this::add, script);
+        AtomicClient client = new AtomicClient(context, isRegional, name, this::add, script);
         clients.add(client);
         client.start();
     }

@@ -41,7 +41,6 @@ public final class BankWorkload extends AbstractWorkload {
     private static final int KEY_ACCOUNTS = 4;
     private static final int ACCOUNTS = 16;
     private static final int CLIENTS = 4;
-    private static final int MAX_RETRIES = 8;
     private static final int MAX_RUNS = 5;
     private static final long SECOND = 1_000_000_000;
 
@@ -88,17 +87,17 @@ public final class BankWorkload extends AbstractWorkload {
         endNanos = world.nowNanos() + 10 * SECOND;
         running += CLIENTS;
         for (int number = 1; number <= CLIENTS; number++) {
-            new Teller(new RetryingClient(world, number, this::pickCoordinator), new UUID(0, number)).next();
+            new Teller(new JavaProcess(context, number, this::pickCoordinator), new UUID(0, number)).next();
         }
     }
 
     /** A client that runs one transaction at a time, all in one session. */
     private final class Teller {
-        private final RetryingClient client;
+        private final JavaProcess client;
         private final UUID session;
         private long sequence;
 
-        Teller(RetryingClient client, UUID session) {
+        Teller(JavaProcess client, UUID session) {
             this.client = client;
             this.session = session;
         }
@@ -162,8 +161,7 @@ public final class BankWorkload extends AbstractWorkload {
     }
 
     /** Reads all balances and some counters in one transaction. The callback receives nothing after a failure. */
-    private void readAll(
-            RetryingClient client, Consistency level, List<Transfer> counted, Consumer<List<Long>> callback) {
+    private void readAll(JavaProcess client, Consistency level, List<Transfer> counted, Consumer<List<Long>> callback) {
         List<OneKey> reads = Stream.concat(
                         IntStream.range(0, ACCOUNTS).mapToObj(BankWorkload::readOf),
                         counted.stream().map(transfer -> new ClientRequest.Get(0, 0, 0, transfer.counter, null)))
@@ -208,12 +206,12 @@ public final class BankWorkload extends AbstractWorkload {
 
     /** One run of a transaction. It ends at its first failed read, or with its commit. */
     private final class Run {
-        private final RetryingClient client;
+        private final JavaProcess client;
         private final Consistency readLevel;
         private final Consumer<Outcome> onEnd;
         private final List<Step> steps = new ArrayList<>();
 
-        Run(RetryingClient client, Consistency readLevel, Consumer<Outcome> onEnd) {
+        Run(JavaProcess client, Consistency readLevel, Consumer<Outcome> onEnd) {
             this.client = client;
             this.readLevel = readLevel;
             this.onEnd = onEnd;
@@ -229,9 +227,9 @@ public final class BankWorkload extends AbstractWorkload {
                     .filter(other -> other.isWrite() && other.key().equals(request.key()));
             List<OneKey> requests = Stream.concat(earlier, Stream.of(request)).toList();
             client.call(
-                    (id, deadline, origin) ->
-                            new ClientRequest.Preview(id, world.ringEpoch(), deadline, requests, readLevel, 0, 0),
-                    (result, wasRetried) -> {
+                    (id, epoch, deadline, origin) ->
+                            new ClientRequest.Preview(id, epoch, deadline, requests, readLevel, 0, 0),
+                    (result, hasUnknownAttempt) -> {
                         if (result == null || result instanceof ClientReply.Failed) {
                             onEnd.accept(Outcome.FAILED);
                         } else {
@@ -243,28 +241,25 @@ public final class BankWorkload extends AbstractWorkload {
 
         void commit(@Nullable CommitId commitId) {
             client.call(
-                    (id, deadline, origin) -> new ClientRequest.Commit(
-                            id, world.ringEpoch(), deadline, steps, Consistency.SERIAL, commitId, origin),
-                    MAX_RETRIES,
-                    // Some replies count as lost, so that retries often find a recorded outcome.
-                    result -> result == null || result instanceof ClientReply.Failed || random.nextInt(8) == 0,
-                    (result, wasRetried) -> {
+                    (id, epoch, deadline, origin) ->
+                            new ClientRequest.Commit(id, epoch, deadline, steps, Consistency.SERIAL, commitId, origin),
+                    (result, hasUnknownAttempt) -> {
                         if (commitId != null
                                 && result instanceof ClientReply.Committed committed
                                 && committed.effects().isEmpty()) {
                             world.count("commits found by a retry");
                         }
-                        onEnd.accept(outcomeOf(result, wasRetried));
+                        onEnd.accept(outcomeOf(result, hasUnknownAttempt));
                     });
         }
     }
 
-    private static Outcome outcomeOf(@Nullable Result result, boolean wasRetried) {
+    private static Outcome outcomeOf(@Nullable Result result, boolean hasUnknownAttempt) {
         return switch (result) {
             case ClientReply.Committed ignored -> Outcome.COMMITTED;
             case ClientReply.Conflict ignored -> Outcome.CONFLICT;
             case ClientReply.Failed failed
-            when !wasRetried && failed.failure().effect() == Failure.Effect.NONE -> Outcome.FAILED;
+            when !hasUnknownAttempt && failed.failure().effect() == Failure.Effect.NONE -> Outcome.FAILED;
             case null, default -> Outcome.UNKNOWN;
         };
     }
@@ -282,7 +277,7 @@ public final class BankWorkload extends AbstractWorkload {
 
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
-        RetryingClient client = new RetryingClient(world, 0, () -> pick(coordinators));
+        JavaProcess client = new JavaProcess(context, 0, () -> pick(coordinators));
         readFinally(
                 Duration.ofMillis(500),
                 onDone -> readAll(client, Consistency.QUORUM, transfers, numbers -> {

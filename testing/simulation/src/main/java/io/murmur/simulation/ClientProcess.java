@@ -1,5 +1,6 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -11,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The network and timers of a simulated client process. Matches replies to requests, and can be paused. */
-class ClientProcess {
+public class ClientProcess {
 
     final World world;
     final ClientEnvironment environment;
@@ -29,12 +30,21 @@ class ClientProcess {
         this.environment = world.addClient(id, name, (from, reply) -> whenRunning(() -> receive(reply)));
     }
 
+    public String name() {
+        return world.formatter().of(environment.id());
+    }
+
+    public Clock clock() {
+        return environment.clock();
+    }
+
     /** Delays all timers and replies, like a long garbage collection. */
     void pause(Duration duration) {
         pausedUntilNanos = world.nowNanos() + duration.toNanos();
     }
 
-    private void whenRunning(Runnable task) {
+    /** Runs a task now, or at the end of the current pause. */
+    public void whenRunning(Runnable task) {
         if (world.nowNanos() < pausedUntilNanos) {
             world.after(Duration.ofNanos(pausedUntilNanos - world.nowNanos()), () -> whenRunning(task));
         } else {
@@ -43,7 +53,7 @@ class ClientProcess {
     }
 
     /** Schedules a task, and returns an action that cancels it. */
-    Runnable schedule(long delayNanos, Runnable task) {
+    public Runnable schedule(long delayNanos, Runnable task) {
         boolean[] isCancelled = {false};
         environment
                 .timers()

@@ -27,7 +27,7 @@ public final class FloodedQueuesWorkload extends AbstractWorkload {
     private static final int IDLE_QUEUES = 8;
 
     private final Workload busy;
-    private final RetryingClient client;
+    private final JavaProcess client;
     private final List<IdleQueue> queues = new ArrayList<>();
 
     /** A queue to which messages are only sent. */
@@ -45,7 +45,7 @@ public final class FloodedQueuesWorkload extends AbstractWorkload {
     public FloodedQueuesWorkload(Context context) {
         super(context);
         this.busy = new QueueWorkload(context);
-        this.client = new RetryingClient(world, -1, this::pickCoordinator);
+        this.client = new JavaProcess(context, -1, this::pickCoordinator);
     }
 
     @Override
@@ -86,12 +86,12 @@ public final class FloodedQueuesWorkload extends AbstractWorkload {
         Key key = Key.of(pickCache(), "value-" + world.nowNanos());
         TypedValue value = TypedValue.string(new byte[500]);
         Consistency level = random.nextBoolean() ? Consistency.ONE : Consistency.QUORUM;
-        client.call(
-                (id, deadline, origin) -> new ClientRequest.Put(
+        client.send(
+                pickCoordinator(),
+                ClusterScenario.CLIENT_TIMEOUT,
+                (id, deadline) -> new ClientRequest.Put(
                         id, world.ringEpoch(), deadline, key, value, ClientRequest.TTL_NONE, level),
-                0,
-                result -> false,
-                (result, wasRetried) -> {});
+                reply -> {});
         if (world.nowNanos() < endNanos) {
             after(random.nextLong(MAX_PUT_INTERVAL_NANOS), () -> flood(endNanos));
         }
@@ -113,12 +113,9 @@ public final class FloodedQueuesWorkload extends AbstractWorkload {
             IdleQueue queue, ViewOperation operation, Consistency level, Consumer<@Nullable Elements> callback) {
         running++;
         client.call(
-                (id, deadline, origin) -> new ClientRequest.View(
-                        id, world.ringEpoch(), deadline, queue.key, operation, ClientRequest.TTL_NONE, level, origin),
-                // A retry in another region would be a second change.
-                level.equals(Consistency.LOCAL_SERIAL) ? 0 : 1,
-                result -> result == null,
-                (result, wasRetried) -> {
+                (id, epoch, deadline, origin) -> new ClientRequest.View(
+                        id, epoch, deadline, queue.key, operation, ClientRequest.TTL_NONE, level, origin),
+                (result, hasUnknownAttempt) -> {
                     running--;
                     callback.accept(result instanceof Elements elements ? elements : null);
                 });

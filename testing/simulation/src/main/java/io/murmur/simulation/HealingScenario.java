@@ -40,9 +40,12 @@ public final class HealingScenario {
     private final RandomGenerator random;
     private final Topology topology;
     private final double loss;
+    private final ClientLibrary.Factory javaClient;
 
-    private HealingScenario(long seed, ProcessFactory factory, Transcript transcript) {
+    private HealingScenario(
+            long seed, ClientLibrary.Factory javaClient, ProcessFactory factory, Transcript transcript) {
         this.seed = seed;
+        this.javaClient = javaClient;
         this.world = new World(seed, WorldSettings.DEFAULT, factory, transcript);
         this.random = world.newRandom();
         this.topology = Topology.draw(random);
@@ -59,8 +62,13 @@ public final class HealingScenario {
      * @param hasConsumers whether to add a {@link SimulatedFeedConsumer}, which must receive every change. Its reads
      *     also repair replicas
      */
-    public static SimulationResult run(long seed, boolean hasConsumers, ProcessFactory factory, Transcript transcript) {
-        return new HealingScenario(seed, factory, transcript).run(hasConsumers);
+    public static SimulationResult run(
+            long seed,
+            boolean hasConsumers,
+            ClientLibrary.Factory javaClient,
+            ProcessFactory factory,
+            Transcript transcript) {
+        return new HealingScenario(seed, javaClient, factory, transcript).run(hasConsumers);
     }
 
     private SimulationResult run(boolean hasConsumers) {
@@ -105,8 +113,7 @@ public final class HealingScenario {
                 name,
                 new History(),
                 new Writes(coordinators, name, 20 + random.nextInt(80)),
-                () -> coordinators,
-                true);
+                javaClient);
         client.start();
         if (!world.runUntil(client::isDone, RUN_TIMEOUT)) {
             world.violation(new Violation("the run terminates", "the writes did not finish"));

@@ -41,7 +41,7 @@ public final class LockWorkload extends AbstractWorkload {
         private final Key key;
         private final int limit;
         private final List<Acquisition> holders = new ArrayList<>();
-        private final Map<RetryingClient, LeaseQueue> queues = new HashMap<>();
+        private final Map<JavaProcess, LeaseQueue> queues = new HashMap<>();
         private long lastToken;
 
         /** The token of the last holder of all permits. */
@@ -95,8 +95,8 @@ public final class LockWorkload extends AbstractWorkload {
         initial.acknowledgedNanos = Long.MIN_VALUE;
         rateChanges.add(initial);
         for (int number = 1; number <= clientCount; number++) {
-            RetryingClient client = new RetryingClient(
-                    world, number, () -> choose(context.coordinators().get()));
+            JavaProcess client = new JavaProcess(
+                    context, number, () -> choose(context.coordinators().get()));
             // As in a rolling deployment, the clients are configured with two rates.
             int ownRate = MAX_PERMITS_PER_SECOND - number % 2;
             repeat(client, onDone -> contend(client, lock, 1, onDone));
@@ -121,7 +121,7 @@ public final class LockWorkload extends AbstractWorkload {
         return nodes.get(random.nextDouble() < strayFraction ? random.nextInt(nodes.size()) : 0);
     }
 
-    private void repeat(RetryingClient client, Consumer<Runnable> operation) {
+    private void repeat(JavaProcess client, Consumer<Runnable> operation) {
         if (world.nowNanos() < endNanos) {
             running++;
             client.schedule(
@@ -133,7 +133,7 @@ public final class LockWorkload extends AbstractWorkload {
         }
     }
 
-    private void contend(RetryingClient client, Resource resource, int permits, Runnable onDone) {
+    private void contend(JavaProcess client, Resource resource, int permits, Runnable onDone) {
         Acquisition acquisition = new Acquisition(client, resource, permits, onDone);
         acquisition.queued.start(world.nowNanos() + (random.nextBoolean() ? 0 : random.nextLong(4 * SECOND)));
         switch (random.nextInt(25)) {
@@ -143,13 +143,13 @@ public final class LockWorkload extends AbstractWorkload {
         }
     }
 
-    private void submit(RetryingClient client, Key key, PermitOperation operation, Consumer<Reply> callback) {
+    private void submit(JavaProcess client, Key key, PermitOperation operation, Consumer<Reply> callback) {
         client.call(
-                (id, deadline, origin) ->
-                        new ClientRequest.AtomicUpdate(id, world.ringEpoch(), deadline, key, operation, false, origin),
-                (result, wasRetried) -> {
+                (id, epoch, deadline, origin) ->
+                        new ClientRequest.AtomicUpdate(id, epoch, deadline, key, operation, false, origin),
+                (result, hasUnknownAttempt) -> {
                     if (result instanceof ClientReply.Changed changed) {
-                        callback.accept(new Reply.Decided(PermitResult.of(changed), wasRetried));
+                        callback.accept(new Reply.Decided(PermitResult.of(changed), hasUnknownAttempt));
                     } else {
                         String reason = result instanceof ClientReply.Failed it
                                 ? it.failure().name()
@@ -160,11 +160,11 @@ public final class LockWorkload extends AbstractWorkload {
                 });
     }
 
-    private void pause(RetryingClient client) {
+    private void pause(JavaProcess client) {
         client.pause(Duration.ofMillis(random.nextInt(2 * LEASE_MILLIS)));
     }
 
-    private void changeRate(RetryingClient client, Runnable onDone) {
+    private void changeRate(JavaProcess client, Runnable onDone) {
         boolean isPinned = random.nextInt(4) > 0;
         RateChange change = new RateChange(world.nowNanos(), isPinned ? random.nextInt(1, 4) : MAX_PERMITS_PER_SECOND);
         rateChanges.add(change);
@@ -191,7 +191,7 @@ public final class LockWorkload extends AbstractWorkload {
                 .orElseThrow();
     }
 
-    private void take(RetryingClient client, int ownRate, Runnable onDone) {
+    private void take(JavaProcess client, int ownRate, Runnable onDone) {
         long sentNanos = world.nowNanos();
         int permits = random.nextInt(1, 3);
         long maxWaitNanos = random.nextInt(4) == 0 ? SECOND / 2 : 0;
@@ -208,7 +208,7 @@ public final class LockWorkload extends AbstractWorkload {
 
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
-        RetryingClient auditor = new RetryingClient(world, 0, () -> choose(coordinators));
+        JavaProcess auditor = new JavaProcess(context, 0, () -> choose(coordinators));
         for (Resource resource : List.of(lock, readWriteLock, semaphore)) {
             running++;
             resource.holders.clear();
@@ -248,14 +248,14 @@ public final class LockWorkload extends AbstractWorkload {
 
     /** Acquires permits, checks the invariants, holds the permits for a while, and releases or abandons them. */
     private final class Acquisition implements LeaseClaim.Host, LeaseClaim.Listener {
-        private final RetryingClient client;
+        private final JavaProcess client;
         private final Resource resource;
         private final LeaseQueue queue;
         private final LeaseQueue.Acquisition queued;
         private int permits;
         private @Nullable Runnable onDone;
 
-        Acquisition(RetryingClient client, Resource resource, int permits, Runnable onDone) {
+        Acquisition(JavaProcess client, Resource resource, int permits, Runnable onDone) {
             this.client = client;
             this.resource = resource;
             this.permits = permits;

@@ -157,8 +157,7 @@ public final class PlainWorkload implements Workload {
                 name,
                 history,
                 script,
-                context.coordinators(),
-                context.settings().allowsRetries());
+                context.settings().javaClient());
         clients.add(client);
         client.start();
     }

@@ -97,14 +97,14 @@ public final class QueueWorkload extends AbstractWorkload {
     public void start() {
         endNanos = world.nowNanos() + 10 * SECOND;
         for (int number = 1; number <= CLIENTS; number++) {
-            RetryingClient client = new RetryingClient(world, number, this::pickCoordinator);
+            JavaProcess client = new JavaProcess(context, number, this::pickCoordinator);
             repeat(client, () -> produce(client));
             repeat(client, () -> work(client));
         }
     }
 
     /** Receives messages, in half of the cases after waiting for one. */
-    private void work(RetryingClient client) {
+    private void work(JavaProcess client) {
         Runnable receive =
                 () -> receive(client, QUEUE, 2, messages -> messages.forEach(message -> process(client, message)));
         if (random.nextBoolean()) {
@@ -114,14 +114,14 @@ public final class QueueWorkload extends AbstractWorkload {
         }
     }
 
-    private void repeat(RetryingClient client, Runnable action) {
+    private void repeat(JavaProcess client, Runnable action) {
         if (world.nowNanos() < endNanos) {
             action.run();
             later(client, () -> repeat(client, action));
         }
     }
 
-    private void later(RetryingClient client, Runnable action) {
+    private void later(JavaProcess client, Runnable action) {
         running++;
         client.schedule(random.nextLong(SECOND), () -> {
             running--;
@@ -129,7 +129,7 @@ public final class QueueWorkload extends AbstractWorkload {
         });
     }
 
-    private void produce(RetryingClient client) {
+    private void produce(JavaProcess client) {
         byte[] body = ByteBuffer.allocate(random.nextInt(Integer.BYTES, 100))
                 .putInt(jobs.size())
                 .array();
@@ -151,7 +151,7 @@ public final class QueueWorkload extends AbstractWorkload {
         return random.nextLong(1, 3000);
     }
 
-    private void receive(RetryingClient client, Key queue, int count, Consumer<List<ViewElement>> callback) {
+    private void receive(JavaProcess client, Key queue, int count, Consumer<List<ViewElement>> callback) {
         call(client, queue, ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), count, VISIBILITY_MILLIS), result -> {
             List<ViewElement> messages = result.map(Elements::elements).orElse(List.of());
             for (ViewElement message : messages) {
@@ -170,7 +170,7 @@ public final class QueueWorkload extends AbstractWorkload {
         });
     }
 
-    private void process(RetryingClient client, ViewElement message) {
+    private void process(JavaProcess client, ViewElement message) {
         if (message.number() > MAX_DELIVERIES) {
             // A late move competes with the next worker's, and an explicit one with this worker's acknowledgement.
             later(client, () -> deadLetter(client, message));
@@ -187,7 +187,7 @@ public final class QueueWorkload extends AbstractWorkload {
         }
     }
 
-    private void releaseWithDelay(RetryingClient client, ViewElement message) {
+    private void releaseWithDelay(JavaProcess client, ViewElement message) {
         long delayMillis = randomDelayMillis();
         Delivery next = new Delivery(message.number(), world.nowNanos() + delayMillis * 1_000_000);
         call(client, ViewOperation.of(Opcode.QUEUE_RELEASE_DELAYED, List.of(message), delayMillis), result -> {
@@ -198,12 +198,12 @@ public final class QueueWorkload extends AbstractWorkload {
         });
     }
 
-    private void deadLetter(RetryingClient client, ViewElement message) {
+    private void deadLetter(JavaProcess client, ViewElement message) {
         List<ViewElement> elements = List.of(ViewElement.named(DEAD_LETTERS.bytes()), message);
         call(client, ViewOperation.of(Opcode.QUEUE_DEAD_LETTER, elements), ignored -> {});
     }
 
-    private void acknowledge(RetryingClient client, ViewElement message) {
+    private void acknowledge(JavaProcess client, ViewElement message) {
         call(client, ViewOperation.of(Opcode.QUEUE_ACKNOWLEDGE, List.of(message)), result -> {
             if (result.isEmpty()) {
                 jobOf(message).hasUnknownAcknowledgement = true;
@@ -219,27 +219,19 @@ public final class QueueWorkload extends AbstractWorkload {
         return jobs.get(ByteBuffer.wrap(Objects.requireNonNull(message.value())).getInt());
     }
 
-    private void call(RetryingClient client, ViewOperation operation, Consumer<Optional<Elements>> callback) {
+    private void call(JavaProcess client, ViewOperation operation, Consumer<Optional<Elements>> callback) {
         call(client, QUEUE, operation, callback);
     }
 
     /** Runs an operation. The callback receives no result if the operation has failed. */
-    private void call(
-            RetryingClient client, Key queue, ViewOperation operation, Consumer<Optional<Elements>> callback) {
+    private void call(JavaProcess client, Key queue, ViewOperation operation, Consumer<Optional<Elements>> callback) {
         running++;
         client.call(
-                (id, deadline, origin) -> new ClientRequest.View(
-                        id,
-                        world.ringEpoch(),
-                        deadline,
-                        queue,
-                        operation,
-                        ClientRequest.TTL_NONE,
-                        Consistency.SERIAL,
-                        origin),
-                (result, wasRetried) -> {
+                (id, epoch, deadline, origin) -> new ClientRequest.View(
+                        id, epoch, deadline, queue, operation, ClientRequest.TTL_NONE, Consistency.SERIAL, origin),
+                (result, hasUnknownAttempt) -> {
                     running--;
-                    world.count((wasRetried ? "retries" : "first attempts")
+                    world.count((hasUnknownAttempt ? "retries" : "first attempts")
                             + (result instanceof Elements ? " succeeded" : " failed"));
                     callback.accept(result instanceof Elements elements ? Optional.of(elements) : Optional.empty());
                 });
@@ -248,11 +240,11 @@ public final class QueueWorkload extends AbstractWorkload {
     @Override
     public void startFinalReads(List<NodeId> coordinators) {
         endNanos = world.nowNanos() + 20 * SECOND;
-        drain(new RetryingClient(world, 0, () -> coordinators.getFirst()), QUEUE);
+        drain(new JavaProcess(context, 0, () -> coordinators.getFirst()), QUEUE);
     }
 
     /** Empties the queue, and then the dead-letter queue. */
-    private void drain(RetryingClient client, Key queue) {
+    private void drain(JavaProcess client, Key queue) {
         call(client, queue, ViewOperation.of(Opcode.QUEUE_SIZE, List.of()), size -> {
             if (world.nowNanos() > endNanos) {
                 world.violation(new Violation("after faults end, the queue can be drained", "size: " + size));

@@ -2,6 +2,7 @@ package io.murmur.simulation;
 
 import io.murmur.model.CacheSizeLimit;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes the features of the processes under test that a scenario may exercise.
@@ -10,7 +11,7 @@ import java.time.Duration;
  *     handoff
  * @param finalReadDelay the delay between recovery and the final reads, within which all hints must be delivered
  * @param purgeAfter the minimum age at which processes purge tombstones and expired values
- * @param allowsRetries whether clients retry through other nodes. Requires idempotent retries
+ * @param javaClient creates the library of the clients that retry, or null if retries are not idempotent
  * @param areCachesCleared whether clients clear whole caches
  * @param hasClockSteps whether a clock may be wrong by hours on a fixed ring. Requires an agreed cluster time
  * @param eviction the eviction policy. A read of an evicted key may return nothing, but never an older value
@@ -24,7 +25,7 @@ public record ScenarioSettings(
         double sloppyFraction,
         Duration finalReadDelay,
         Duration purgeAfter,
-        boolean allowsRetries,
+        ClientLibrary.@Nullable Factory javaClient,
         boolean areCachesCleared,
         boolean hasClockSteps,
         CacheSizeLimit.Eviction eviction,
@@ -39,7 +40,7 @@ public record ScenarioSettings(
                 sloppyFraction,
                 finalReadDelay,
                 purgeAfter,
-                allowsRetries,
+                javaClient,
                 false,
                 hasClockSteps,
                 eviction,

@@ -1,49 +1,41 @@
 package io.murmur.simulation;
 
 import io.murmur.model.NodeId;
-import io.murmur.model.Version;
 import java.time.Duration;
-import java.util.List;
-import java.util.function.Supplier;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client that sends the requests of a script one at a time, and records their results.
  *
- * <p>If retries are enabled, about half of the clients resend a request to a random node when it has not succeeded
- * after a short delay. A retried write must still take effect only once. A request that times out has an unknown
- * outcome.
+ * <p>About half of the clients use the Java client, if there is one. The others neither retry nor send ids.
  */
 abstract class ScriptedClient<C, R> {
 
-    static final int MAX_ATTEMPTS = 5;
-
     final World world;
     final String name;
-    final Supplier<List<NodeId>> coordinators;
+    final ClientLibrary library;
     final RandomGenerator random;
-    final boolean isRetrying;
+    final boolean isJavaClient;
     private final ClientScript<C, R> script;
-    private long lastTimestamp;
     private boolean isDone;
 
-    /**
-     * Creates a client that runs {@code script}.
-     *
-     * @param coordinators supplies the nodes currently available for retries
-     */
     ScriptedClient(
             World world,
+            NodeId id,
             String name,
             ClientScript<C, R> script,
-            Supplier<List<NodeId>> coordinators,
-            boolean allowsRetries) {
+            ClientLibrary.@Nullable Factory javaClient) {
         this.world = world;
         this.name = name;
         this.script = script;
-        this.coordinators = coordinators;
         this.random = world.newRandom();
-        this.isRetrying = random.nextBoolean() && allowsRetries;
+        this.isJavaClient = javaClient != null && random.nextBoolean();
+        ClientProcess process = new ClientProcess(world, id, name);
+        this.library = isJavaClient
+                ? Objects.requireNonNull(javaClient).create(world, process)
+                : ClientLibrary.withoutRetries(world, process);
     }
 
     /** Sends a request. Must lead to one call of {@link #finish} or {@link #next}. */
@@ -69,16 +61,5 @@ abstract class ScriptedClient<C, R> {
     final void finish(C call, R result) {
         script.onComplete(call, result);
         start();
-    }
-
-    /** Returns the version of a new request, from a clock that is {@code skewMillis} ahead of the simulated time. */
-    final Version stamp(long skewMillis, NodeId node) {
-        long millis = SimulatedClock.GENESIS_MILLIS + world.nowNanos() / 1_000_000 + skewMillis;
-        lastTimestamp = Math.max(lastTimestamp + 1, millis << 16 | 1 << 15 | random.nextInt(1 << 15));
-        return new Version(lastTimestamp, node);
-    }
-
-    final Duration retryDelay() {
-        return Duration.ofMillis(random.nextLong(random.nextInt(4) == 0 ? 5 : 400));
     }
 }

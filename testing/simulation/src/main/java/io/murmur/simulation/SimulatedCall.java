@@ -13,6 +13,7 @@ import io.murmur.simulation.Operation.Put;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request that a simulated client is about to send: one action, or a batch of actions of the same kind.
@@ -54,9 +55,9 @@ record SimulatedCall(NodeId coordinator, Consistency level, boolean sloppy, bool
     /**
      * Builds the request for one attempt.
      *
-     * @param origin identifies the operation, and is the same for every retry
+     * @param origin identifies the operation, and is null if the client never retries
      */
-    ClientRequest request(long id, long epoch, long deadlineNanos, IdempotencyKey origin) {
+    ClientRequest request(long id, long epoch, long deadlineNanos, @Nullable IdempotencyKey origin) {
         Target first = targets.get(0);
         Key key = first.key();
         return switch (first.action()) {

@@ -1,17 +1,9 @@
 package io.murmur.simulation;
 
-import static io.murmur.simulation.Choices.pick;
-import static io.murmur.simulation.ClusterScenario.CLIENT_TIMEOUT;
-
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
-import io.murmur.model.Version;
-import io.murmur.model.ring.Member;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.Operation.Failed;
 import io.murmur.simulation.Operation.Get;
@@ -21,27 +13,12 @@ import io.murmur.simulation.Operation.Written;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A scripted client that sends plain reads and writes over the simulated network. It also retries after a failure. */
+/** A scripted client that sends plain reads and writes over the simulated network. */
 final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> {
 
-    private final ClientEnvironment environment;
     private final History history;
-    /** The offset of the client's clock from the simulated time. */
-    private final long skewMillis;
-
-    private long lastId;
-    private long firstId;
-    private long clientId;
-    private long invokedNanos;
-    private boolean wasRetried;
-    private @Nullable Version version;
-    private @Nullable Timer retryTimer;
-    private @Nullable SimulatedCall current;
-    private @Nullable Timer timeoutTimer;
 
     SimulatedClient(
             World world,
@@ -49,90 +26,33 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
             String name,
             History history,
             ClientScript<SimulatedCall, List<Result>> script,
-            Supplier<List<NodeId>> coordinators,
-            boolean allowsRetries) {
-        super(world, name, script, coordinators, allowsRetries);
+            ClientLibrary.@Nullable Factory javaClient) {
+        super(world, id, name, script, javaClient);
         this.history = history;
-        long maxSkew = ClusterScenario.MAX_CLOCK_DRIFT.toMillis() / 2;
-        this.skewMillis = random.nextBoolean() ? random.nextLong(20) : random.nextLong(-maxSkew, maxSkew);
-        this.environment = world.addClient(id, name, this::receive);
     }
 
     @Override
     void invoke(SimulatedCall call) {
-        current = call;
-        firstId = lastId + 1;
-        invokedNanos = world.nowNanos();
-        wasRetried = false;
-        clientId = world.clientId(name);
-        version = stamp(skewMillis, call.coordinator());
-        timeoutTimer = environment.timers().after(CLIENT_TIMEOUT, this::onTimeout);
-        send(call, call.coordinator());
+        long invokedNanos = world.nowNanos();
+        library.call(
+                call.coordinator(), call::request, outcome -> complete(call, invokedNanos, resultsOf(call, outcome)));
     }
 
-    private void send(SimulatedCall call, NodeId coordinator) {
-        lastId++;
-        long deadlineNanos =
-                environment.clock().monotonicNanos() + CLIENT_TIMEOUT.toNanos() - (world.nowNanos() - invokedNanos);
-        IdempotencyKey origin = new IdempotencyKey(Objects.requireNonNull(version), invokedNanos, wasRetried, clientId);
-        environment.network().send(coordinator, call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
-        if (isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
-            retryTimer = environment.timers().after(retryDelay(), () -> retry(call));
+    private List<Result> resultsOf(SimulatedCall call, ClientLibrary.Outcome outcome) {
+        ClientReply reply = outcome.reply();
+        if (reply == null) {
+            return Collections.nCopies(call.targets().size(), new Failed("no reply", outcome.effectOf(null)));
         }
-    }
-
-    private void retry(SimulatedCall call) {
-        if (retryTimer != null) {
-            retryTimer.cancel();
-        }
-        wasRetried = true;
-        world.count("requests retried");
-        List<NodeId> others = coordinators.get().stream()
-                .filter(node -> isSameRegion(node, call.coordinator()))
-                .toList();
-        send(call, others.isEmpty() ? call.coordinator() : pick(random, others));
-    }
-
-    /** Returns whether two nodes share a region. Retries stay in the region, because the LOCAL levels depend on it. */
-    private boolean isSameRegion(NodeId one, NodeId other) {
-        Ring ring = world.newestRing();
-        Member first = ring == null ? null : ring.member(one);
-        Member second = ring == null ? null : ring.member(other);
-        return first != null && second != null && first.region().equals(second.region());
-    }
-
-    private void onTimeout() {
-        if (current != null) {
-            Failed unknown = new Failed("no reply", Effect.UNKNOWN);
-            complete(current, Collections.nCopies(current.targets().size(), unknown));
-        }
-    }
-
-    private void receive(NodeId from, Message message) {
-        if (current == null || message.id() < firstId || message.id() > lastId) {
-            return;
-        }
-        List<ClientReply.Result> results = results(message, current);
-        if (results.size() != current.targets().size()) {
+        List<ClientReply.Result> results = results(reply, call);
+        if (results.size() != call.targets().size()) {
             world.violation(new Violation(
-                    "a reply matches its request", world.formatter().of(message)));
-            return;
+                    "a reply matches its request", world.formatter().of(reply)));
+            return Collections.nCopies(call.targets().size(), new Failed("wrong reply", Effect.UNKNOWN));
         }
-        boolean hasFailed = results.stream().anyMatch(ClientReply.Failed.class::isInstance);
-        if (hasFailed && isRetrying && message.id() != lastId) {
-            return;
-        }
-        if (hasFailed && isRetrying && lastId - firstId + 1 < MAX_ATTEMPTS) {
-            retry(current);
-            return;
-        }
-        boolean isClear = current.isClear();
-        complete(
-                current,
-                results.stream()
-                        .map(this::result)
-                        .map(result -> isClear && result instanceof Written ? new Written(null, 0) : result)
-                        .toList());
+        return results.stream()
+                .map(result -> result(result, outcome))
+                .map(result -> call.isClear() && result instanceof Written ? new Written(null, 0) : result)
+                .toList();
     }
 
     private static List<ClientReply.Result> results(Message message, SimulatedCall call) {
@@ -147,14 +67,11 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
         return message instanceof ClientReply.One one ? List.of(one.result()) : List.of();
     }
 
-    private Result result(ClientReply.Result result) {
+    private static Result result(ClientReply.Result result, ClientLibrary.Outcome outcome) {
         return switch (result) {
             case ClientReply.Value value -> read(value);
             case ClientReply.Written written -> new Written(written.version(), written.hintedAcks());
-            case ClientReply.Failed failed ->
-                new Failed(
-                        failed.failure().name(),
-                        wasRetried ? Effect.UNKNOWN : failed.failure().effect());
+            case ClientReply.Failed failed -> new Failed(failed.failure().name(), outcome.effectOf(failed.failure()));
             default -> throw new IllegalStateException("not a reply to a plain request: " + result);
         };
     }
@@ -165,14 +82,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
         return new Read(cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8), value.seen());
     }
 
-    private void complete(SimulatedCall call, List<Result> results) {
-        current = null;
-        if (timeoutTimer != null) {
-            timeoutTimer.cancel();
-        }
-        if (retryTimer != null) {
-            retryTimer.cancel();
-        }
+    private void complete(SimulatedCall call, long invokedNanos, List<Result> results) {
         for (int i = 0; i < results.size(); i++) {
             SimulatedCall.Target target = call.targets().get(i);
             Operation operation = new Operation(

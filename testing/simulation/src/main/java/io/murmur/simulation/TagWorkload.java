@@ -33,7 +33,6 @@ public final class TagWorkload extends AbstractWorkload {
     private static final List<String> TAGS = List.of("red", "green", "blue");
     private static final int CLIENTS = 4;
     private static final int OPERATIONS_PER_CLIENT = 70;
-    private static final int MAX_RETRIES = 2;
 
     private final List<Key> keys;
     private final TagHistory history = new TagHistory();
@@ -95,11 +94,11 @@ public final class TagWorkload extends AbstractWorkload {
     /** Runs one random operation at a time. */
     private final class Client {
 
-        private final RetryingClient process;
+        private final JavaProcess process;
         private int remaining;
 
         Client(int number, int operations) {
-            this.process = new RetryingClient(world, number, TagWorkload.this::pickCoordinator);
+            this.process = new JavaProcess(context, number, TagWorkload.this::pickCoordinator);
             this.remaining = operations;
             running++;
         }
@@ -123,8 +122,8 @@ public final class TagWorkload extends AbstractWorkload {
 
         private void invalidate(String tag) {
             send(
-                    (id, deadline, origin) -> new ClientRequest.Delete(
-                            id, 0, deadline, TagRecord.key(CACHE, tag), Consistency.SERIAL, false, false, origin),
+                    (id, epoch, deadline, origin) -> new ClientRequest.Delete(
+                            id, epoch, deadline, TagRecord.key(CACHE, tag), Consistency.SERIAL, false, false, origin),
                     (result, time) -> {
                         history.add(new TagHistory.Invalidation(tag, time));
                         read(pick(keys));
@@ -141,7 +140,8 @@ public final class TagWorkload extends AbstractWorkload {
             // Growing TTLs make extensions of the record race with its invalidation.
             long ttlMillis = Duration.ofHours(1L << random.nextInt(1, 16)).toMillis();
             send(
-                    (id, deadline, origin) -> new ClientRequest.AcquireTag(id, 0, deadline, CACHE, tag, ttlMillis),
+                    (id, epoch, deadline, origin) ->
+                            new ClientRequest.AcquireTag(id, epoch, deadline, CACHE, tag, ttlMillis),
                     (result, time) -> {
                         if (result instanceof ClientReply.Changed record && record.value() != null) {
                             acquired.put(tag, time);
@@ -158,10 +158,10 @@ public final class TagWorkload extends AbstractWorkload {
             long ttlMillis = Duration.ofHours(1).toMillis();
             boolean isAtomic = random.nextInt(3) == 0;
             send(
-                    (id, deadline, origin) -> isAtomic
+                    (id, epoch, deadline, origin) -> isAtomic
                             ? new ClientRequest.AtomicUpdate(
                                     id,
-                                    0,
+                                    epoch,
                                     deadline,
                                     key,
                                     new AtomicOperation.GetAndPut(TypedValue.string(bytes(value)), ttlMillis),
@@ -171,7 +171,7 @@ public final class TagWorkload extends AbstractWorkload {
                                     Consistency.SERIAL)
                             : new ClientRequest.Put(
                                     id,
-                                    0,
+                                    epoch,
                                     deadline,
                                     key,
                                     TypedValue.string(bytes(value)),
@@ -198,8 +198,8 @@ public final class TagWorkload extends AbstractWorkload {
             AtomicOperation operation = new AtomicOperation.CompareAndSet(
                     TypedValue.string(bytes(expected)), TypedValue.string(bytes(value)), ClientRequest.TTL_NONE);
             send(
-                    (id, deadline, origin) ->
-                            new ClientRequest.AtomicUpdate(id, 0, deadline, key, operation, false, origin),
+                    (id, epoch, deadline, origin) ->
+                            new ClientRequest.AtomicUpdate(id, epoch, deadline, key, operation, false, origin),
                     (result, time) -> {
                         if (result instanceof ClientReply.Changed changed) {
                             recordRead(
@@ -216,9 +216,9 @@ public final class TagWorkload extends AbstractWorkload {
 
         private void list(Key key) {
             send(
-                    (id, deadline, origin) -> new ClientRequest.GetKeys(
+                    (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
                             id,
-                            0,
+                            epoch,
                             deadline,
                             CACHE,
                             key.slot(),
@@ -237,7 +237,8 @@ public final class TagWorkload extends AbstractWorkload {
 
         void read(Key key) {
             send(
-                    (id, deadline, origin) -> new ClientRequest.Get(id, 0, deadline, key, Consistency.QUORUM),
+                    (id, epoch, deadline, origin) ->
+                            new ClientRequest.Get(id, epoch, deadline, key, Consistency.QUORUM),
                     (result, time) -> {
                         if (result instanceof ClientReply.Value found) {
                             recordRead(
@@ -250,9 +251,9 @@ public final class TagWorkload extends AbstractWorkload {
         }
 
         /** Sends a request with retries. If all attempts fail, the interval has no end. */
-        private void send(RetryingClient.AttemptFactory request, BiConsumer<@Nullable Result, Interval> callback) {
+        private void send(ClientLibrary.RequestFactory request, BiConsumer<@Nullable Result, Interval> callback) {
             long startNanos = world.nowNanos();
-            process.call(request, MAX_RETRIES, TagWorkload::hasFailed, (result, wasRetried) -> {
+            process.call(request, (result, hasUnknownAttempt) -> {
                 long endNanos = hasFailed(result) ? Long.MAX_VALUE : world.nowNanos();
                 callback.accept(result, new Interval(startNanos, endNanos));
             });

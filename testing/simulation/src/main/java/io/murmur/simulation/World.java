@@ -3,7 +3,6 @@ package io.murmur.simulation;
 import io.murmur.cluster.Timers;
 import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import java.io.PrintWriter;
@@ -105,12 +104,6 @@ public final class World {
     long ringEpoch() {
         Ring newest = newestRing();
         return newest == null ? 0 : newest.epoch();
-    }
-
-    /** Returns the client id for a write that the named client starts now. It is 0 before cluster version 6. */
-    long clientId(String client) {
-        Ring newest = newestRing();
-        return newest == null || newest.version() < ClusterVersion.V6 ? 0 : (long) client.hashCode() << 1 | 1;
     }
 
     /** Returns the newest ring that is published or used by a running process, or null if there is none. */

@@ -46,7 +46,7 @@ final class ToyRegister implements SimulatedProcess {
             0,
             Duration.ofSeconds(3),
             Duration.ofHours(1),
-            false,
+            null,
             false,
             false,
             CacheSizeLimit.Eviction.NONE,

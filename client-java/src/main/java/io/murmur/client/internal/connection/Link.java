@@ -9,8 +9,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.transport.Connection;
-import io.murmur.transport.ConnectionSettings;
-import io.netty.channel.EventLoop;
+import io.murmur.transport.OutboundConnection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class Link implements Connection.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
-    private static final long MAX_WAITING_BYTES = 16L << 20;
 
     /**
      * The node's deadline is earlier than the client's by a tenth of the remaining time, up to a maximum, so that the
@@ -53,7 +51,7 @@ public final class Link implements Connection.Listener {
         void repliedLate(Link link, PendingCall call, ClientReply reply);
     }
 
-    private final Connection connection;
+    private final OutboundConnection connection;
     private final Listener listener;
     private final Map<Long, PendingCall> inFlight = new HashMap<>();
 
@@ -92,10 +90,10 @@ public final class Link implements Connection.Listener {
     /** Whether the node is shutting down. The connection takes no new requests, and closes after the last reply. */
     private boolean leaving;
 
-    Link(String address, ConnectionSettings settings, EventLoop loop, Listener listener) {
+    Link(String address, RouterEnvironment environment, KnownRing known, Listener listener) {
         this.listener = listener;
-        this.nextProbeNanos = settings.clock().monotonicNanos();
-        this.connection = new Connection(address, settings, loop, MAX_WAITING_BYTES, this);
+        this.nextProbeNanos = environment.clock().monotonicNanos();
+        this.connection = environment.newConnection(address, known::rejectionReason, this);
     }
 
     void connect() {

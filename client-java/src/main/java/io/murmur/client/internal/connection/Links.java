@@ -10,14 +10,13 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Handshake;
 import io.murmur.transport.Connection.FailureKind;
-import io.murmur.transport.ConnectionSettings;
-import io.netty.channel.EventLoop;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,11 +34,9 @@ public final class Links {
     /** Ranks a node of another region after all local nodes, except slow or stalled ones and the last one tried. */
     private static final int REMOTE_RANK = 3;
 
-    private final ConnectionSettings settings;
-    private final EventLoop loop;
+    private final Function<String, Link> linkFactory;
     private final @Nullable String zone;
     private final boolean isRegionConfigured;
-    private final Link.Listener listener;
     private final Map<String, Link> byAddress = new LinkedHashMap<>();
     private final List<Link> all = new CopyOnWriteArrayList<>();
     private int roundRobin;
@@ -59,18 +56,11 @@ public final class Links {
      * @param region the client's region; null to infer it
      * @param zone the zone whose nodes are preferred; null for no preference
      */
-    Links(
-            ConnectionSettings settings,
-            EventLoop loop,
-            @Nullable String region,
-            @Nullable String zone,
-            Link.Listener listener) {
-        this.settings = settings;
-        this.loop = loop;
+    Links(Function<String, Link> linkFactory, @Nullable String region, @Nullable String zone) {
+        this.linkFactory = linkFactory;
         this.zone = zone;
         this.region = region;
         this.isRegionConfigured = region != null;
-        this.listener = listener;
     }
 
     /** Returns all links, including disconnected ones. Thread-safe. */
@@ -83,14 +73,16 @@ public final class Links {
         return (int) all.stream().filter(Link::isReady).count();
     }
 
-    /** Connects to an address, unless it already has a link. */
-    public void add(String address) {
-        if (!byAddress.containsKey(address)) {
-            Link link = new Link(address, settings, loop, listener);
+    /** Returns the link to an address, and starts connecting if there was none. */
+    public Link add(String address) {
+        Link link = byAddress.get(address);
+        if (link == null) {
+            link = linkFactory.apply(address);
             byAddress.put(address, link);
             all.add(link);
             link.connect();
         }
+        return link;
     }
 
     /**

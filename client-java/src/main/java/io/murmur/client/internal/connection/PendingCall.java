@@ -8,7 +8,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.wire.MessageCodec;
-import io.murmur.transport.Connection;
+import io.murmur.transport.OutboundConnection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -355,7 +355,7 @@ public final class PendingCall {
     }
 
     /** Returns whether any byte of the latest attempt may have reached the node over its connection. */
-    boolean mayHaveBeenSent(Connection connection) {
+    boolean mayHaveBeenSent(OutboundConnection connection) {
         return connection.mayHaveBeenSent(write);
     }
 

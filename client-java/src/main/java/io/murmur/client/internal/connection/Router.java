@@ -15,16 +15,11 @@ import io.murmur.protocol.ClientReply.Elements.KeyEffect;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.transport.ConnectionSettings;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.FutureListener;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -70,13 +65,12 @@ public final class Router implements Link.Listener {
     /** A placeholder node id, used when there is no ring or no key. */
     private static final NodeId NO_NODE = new NodeId(0, 0);
 
-    private final ClientLoop clientLoop;
-    private final EventLoop loop;
+    private final RouterEnvironment environment;
     private final Clock clock;
     private final int maxInFlight;
     private final long minAttemptTimeoutNanos;
     private final RetryBudget retryBudget = new RetryBudget();
-    private final VersionGenerator versions = new VersionGenerator(new SplittableRandom());
+    private final VersionGenerator versions;
     private final ReplyLatencies latencies = new ReplyLatencies();
     private final RingRefresh refresh = new RingRefresh();
     private final Links links;
@@ -93,8 +87,8 @@ public final class Router implements Link.Listener {
     private final Runnable drain = this::drain;
 
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    private final FutureListener<Object> loopListener = ignored -> onLoopTerminated();
-    private @Nullable ScheduledFuture<?> sweeper;
+    private Runnable cancelTerminationTask = () -> {};
+    private Runnable cancelSweeps = () -> {};
     private final KnownRing known;
     private volatile long leadMillis;
     private boolean fetchingRing;
@@ -111,32 +105,31 @@ public final class Router implements Link.Listener {
      * @param minAttemptTimeout the minimum wait before a slow request is also sent to another node
      */
     public Router(
-            ClientLoop clientLoop,
-            ConnectionSettings settings,
+            RouterEnvironment environment,
             @Nullable String region,
             @Nullable String zone,
             int maxInFlight,
             Duration minAttemptTimeout,
             List<String> seeds,
             @Nullable RequestObserver observer) {
-        this.clientLoop = clientLoop;
-        this.loop = clientLoop.eventLoop();
-        this.clock = settings.clock();
+        this.environment = environment;
+        this.clock = environment.clock();
+        this.versions = new VersionGenerator(environment.newRandom());
         this.maxInFlight = maxInFlight;
         this.minAttemptTimeoutNanos = minAttemptTimeout.toNanos();
         this.seeds = List.copyOf(seeds);
         this.observer = observer;
         this.remoteRingNanos = clock.monotonicNanos();
         this.known = new KnownRing();
-        this.links = new Links(settings.withWelcomeValidator(known::rejectionReason), loop, region, zone, this);
+        this.links = new Links(address -> new Link(address, environment, known, this), region, zone);
     }
 
     public void start() {
-        loop.terminationFuture().addListener(loopListener);
-        loop.execute(() -> {
+        cancelTerminationTask = environment.onTermination(this::onLoopTerminated);
+        environment.execute(() -> {
             seeds.forEach(links::add);
             fetchRing(null);
-            sweeper = loop.scheduleAtFixedRate(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+            cancelSweeps = environment.repeat(TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS), this::sweep);
         });
     }
 
@@ -145,8 +138,8 @@ public final class Router implements Link.Listener {
         return links;
     }
 
-    public EventLoop loop() {
-        return loop;
+    public RouterEnvironment environment() {
+        return environment;
     }
 
     /** Returns whether any call is waiting for a backoff to end or for a node to become available. */
@@ -192,7 +185,7 @@ public final class Router implements Link.Listener {
     }
 
     public boolean inEventLoop() {
-        return clientLoop.inGroup();
+        return environment.inEventLoop();
     }
 
     /**
@@ -237,7 +230,7 @@ public final class Router implements Link.Listener {
 
     private void scheduleDrain() {
         try {
-            loop.execute(drain);
+            environment.execute(drain);
         } catch (RejectedExecutionException e) {
             // The event loop has shut down.
             closed = true;
@@ -643,7 +636,7 @@ public final class Router implements Link.Listener {
     /** Starts failing all in-flight requests and closing the connections. Thread-safe. */
     public void close() {
         try {
-            loop.execute(this::closeOnLoop);
+            environment.execute(this::closeOnLoop);
         } catch (RejectedExecutionException e) {
             // The application has shut its group down, so onLoopTerminated does the rest.
             closed = true;
@@ -652,13 +645,11 @@ public final class Router implements Link.Listener {
 
     private void closeOnLoop() {
         closed = true;
-        if (sweeper != null) {
-            sweeper.cancel(false);
-        }
+        cancelSweeps.run();
         CompletableFuture<?>[] closing = links.all().stream().map(Link::close).toArray(CompletableFuture<?>[]::new);
         unpark();
         CompletableFuture.allOf(closing).thenRun(() -> {
-            loop.terminationFuture().removeListener(loopListener);
+            cancelTerminationTask.run();
             terminated.complete(null);
         });
     }

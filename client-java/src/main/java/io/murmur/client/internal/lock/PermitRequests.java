@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -113,7 +112,7 @@ final class PermitRequests {
     /** Queues a task for the event loop. Returns false if the event loop has terminated. */
     boolean execute(Runnable task) {
         try {
-            router.loop().execute(task);
+            router.environment().execute(task);
             return true;
         } catch (RejectedExecutionException e) {
             return false;
@@ -122,8 +121,7 @@ final class PermitRequests {
 
     /** Schedules a task, and returns an action that cancels it. Call it on the event loop. */
     Runnable schedule(long delayNanos, Runnable task) {
-        Future<?> timer = router.loop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-        return () -> timer.cancel(false);
+        return router.environment().schedule(delayNanos, task);
     }
 
     /** Completes a future after a delay, or fails it if the client is closed first. */

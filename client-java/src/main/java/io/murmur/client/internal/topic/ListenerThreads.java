@@ -1,8 +1,8 @@
 package io.murmur.client.internal.topic;
 
+import io.murmur.client.internal.connection.RouterEnvironment;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -20,7 +20,7 @@ final class ListenerThreads implements Executor {
     /** The pool grows if tasks are waiting, and its threads have completed fewer tasks each since the last check. */
     private static final int MIN_TASKS_PER_CHECK = 10;
 
-    private final ScheduledExecutorService loop;
+    private final RouterEnvironment loop;
 
     @SuppressWarnings("ErroneousThreadPoolConstructorChecker") // The pool grows by raising its core size.
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
@@ -34,7 +34,7 @@ final class ListenerThreads implements Executor {
 
     private boolean isCheckScheduled;
 
-    ListenerThreads(ScheduledExecutorService loop) {
+    ListenerThreads(RouterEnvironment loop) {
         this.loop = loop;
         pool.allowCoreThreadTimeOut(true);
     }
@@ -57,7 +57,7 @@ final class ListenerThreads implements Executor {
         isCheckScheduled = !pool.getQueue().isEmpty();
         if (isCheckScheduled) {
             long completed = pool.getCompletedTaskCount();
-            loop.schedule(() -> check(completed), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            loop.schedule(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS), () -> check(completed));
         }
     }
 

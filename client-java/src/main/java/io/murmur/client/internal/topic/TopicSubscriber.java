@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -55,7 +54,7 @@ final class TopicSubscriber {
         this.clock = clock;
         this.timeoutNanos = requestTimeout.toNanos();
         this.affinity = new NodeAffinity(router, clock);
-        this.threads = new ListenerThreads(router.loop());
+        this.threads = new ListenerThreads(router.environment());
         this.backlogs = new Backlogs(MAX_BACKLOG_BYTES, threads);
     }
 
@@ -84,14 +83,14 @@ final class TopicSubscriber {
         }
         Runnable expire = () -> result.completeExceptionally(
                 router.links().unreachable("no node confirmed the subscription in time", Effect.NONE));
-        Future<?> timeout = router.loop().schedule(expire, timeoutNanos, TimeUnit.NANOSECONDS);
-        result.whenComplete((ignored, failure) -> timeout.cancel(false));
+        Runnable cancelTimeout = router.environment().schedule(timeoutNanos, expire);
+        result.whenComplete((ignored, failure) -> cancelTimeout.run());
         sendRequests();
     }
 
     private boolean tryExecute(Runnable task) {
         try {
-            router.loop().execute(task);
+            router.environment().execute(task);
             return true;
         } catch (RejectedExecutionException e) {
             return false;
@@ -193,7 +192,7 @@ final class TopicSubscriber {
             isBackingOff = false;
             sendRequests();
         };
-        router.loop().schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        router.environment().schedule(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS), retry);
     }
 
     private void activate(long id) {

@@ -5,6 +5,7 @@ import io.murmur.client.FakeNode;
 import io.murmur.client.internal.DefaultClientBuilder;
 import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.model.Clock;
+import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,7 +36,7 @@ public final class SimulatedClock implements Clock {
     public DefaultMurmurClient client(UnaryOperator<DefaultClientBuilder> with) {
         DefaultMurmurClient client = cluster.client(builder -> with.apply(builder.clock(this)));
         Router router = client.router();
-        router.loop().scheduleWithFixedDelay(() -> skipWaiting(router), 1, 1, TimeUnit.MILLISECONDS);
+        loopOf(router).scheduleWithFixedDelay(() -> skipWaiting(router), 1, 1, TimeUnit.MILLISECONDS);
         return client;
     }
 
@@ -46,7 +47,7 @@ public final class SimulatedClock implements Clock {
     /** Advances the time, after the client has sent all requests submitted so far. */
     public void advance(DefaultMurmurClient client, Duration by) {
         Router router = client.router();
-        router.loop()
+        loopOf(router)
                 .submit(() -> {
                     for (long left = by.toNanos(); left > 0; left -= TICK_NANOS) {
                         tick(router);
@@ -58,6 +59,10 @@ public final class SimulatedClock implements Clock {
     /** Returns the simulated time that has passed since this clock was created. */
     public Duration elapsed() {
         return Duration.ofNanos(nanos.get());
+    }
+
+    private static EventLoop loopOf(Router router) {
+        return ((NettyEnvironment) router.environment()).loop().eventLoop();
     }
 
     private void skipWaiting(Router router) {
