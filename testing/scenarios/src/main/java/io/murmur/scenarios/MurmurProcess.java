@@ -653,10 +653,7 @@ final class MurmurProcess implements SimulatedProcess {
         if (ring == null || isStopping) {
             callback.accept(new RegisterOperation.NotDone("not served"));
         } else {
-            if (profile == SimulationProfile.OLD_MARKS) {
-                SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
-            }
-            mutant.beforeChange(key, engine.shardOf(key).quorum().context());
+            beforeChange(key, ring);
             long now = environment.clock().monotonicNanos();
             IdempotencyKey localOrigin = origin == null
                     ? null
@@ -664,6 +661,23 @@ final class MurmurProcess implements SimulatedProcess {
                             origin.version(), now, origin.isRetry(), origin.clientId(), origin.startMillis()));
             calls.call(key, action, now + timeout.toNanos(), localOrigin, callback);
         }
+    }
+
+    private void beforeChange(Key key, Ring ring) {
+        if (profile == SimulationProfile.OLD_MARKS) {
+            SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
+        }
+        mutant.beforeChange(key, engine.shardOf(key).quorum().context());
+    }
+
+    @Override
+    public void changeInTransaction(
+            Key key, RegisterAction action, Duration timeout, Consumer<RegisterOperation.Result> callback) {
+        transact(
+                List.of(key),
+                timeout,
+                AtomicCalls.transaction(key, action),
+                outcome -> callback.accept(AtomicCalls.result(outcome)));
     }
 
     @Override
@@ -837,6 +851,9 @@ final class MurmurProcess implements SimulatedProcess {
                 if (engine.ring() == null || isStopping) {
                     reply.accept(unavailableReply(request));
                 } else {
+                    if (request instanceof ClientRequest.OneKey oneKey) {
+                        beforeChange(oneKey.key(), Objects.requireNonNull(engine.ring()));
+                    }
                     currentRequest = request;
                     engine.call(
                             mutant.mutateClientRequest(request, environment),

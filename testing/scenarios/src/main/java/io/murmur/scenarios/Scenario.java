@@ -74,7 +74,15 @@ enum Scenario {
             "--followed --atomic --bounded", seed -> followed(AtomicWorkload::new, evicting(seed), seed)),
     FOLLOWED_CUTS("--followed --cuts", seed -> cuts(true)),
     FOLLOWED_HINTS("--followed --healing HINTS_ALONE", seed -> healing(SimulationProfile.HINTS_ALONE, true)),
-    FOLLOWED_ROUNDS("--followed --healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, true));
+    FOLLOWED_ROUNDS("--followed --healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, true)),
+    CONTENDED("--contended", contended(CLUSTER)),
+    ATOMIC_CONTENDED("--atomic --contended", contended(ATOMIC)),
+    TRANSACTIONS_CONTENDED("--transactions --contended", contended(TRANSACTIONS)),
+    COLLECTIONS_CONTENDED("--collections --contended", contended(COLLECTIONS)),
+    TAGS_CONTENDED("--tags --contended", contended(TAGS)),
+    BANK_CONTENDED("--bank --contended", contended(BANK)),
+    REGIONS_CONTENDED("--regions --contended", contended(REGIONS)),
+    UPGRADE_CONTENDED("--upgrade --contended", contended(UPGRADE));
 
     private interface Simulation {
         SimulationResult run(long seed, Mutant mutant, Transcript transcript);
@@ -131,6 +139,13 @@ enum Scenario {
         return (seed, transcript) -> simulations.apply(seed).run(seed, mutant, transcript);
     }
 
+    private static LongFunction<Simulation> contended(Scenario scenario) {
+        return seed -> {
+            Setup setup = (Setup) scenario.simulations.apply(seed);
+            return new Setup(setup.workload(), setup.profile(), setup.settings().contended(), setup.nodes());
+        };
+    }
+
     /** Changes the ring only in one of {@code seeds} seeds, because ring changes are slow. */
     private static Nodes changingIn(int seeds, long seed) {
         return seed % seeds == 0 ? Nodes.CHANGING : Nodes.FIXED;
@@ -142,8 +157,8 @@ enum Scenario {
     }
 
     private static Simulation healing(SimulationProfile profile, boolean hasConsumers) {
-        return (seed, mutant, transcript) ->
-                HealingScenario.run(seed, hasConsumers, MurmurProcess.with(mutant, profile), transcript);
+        return (seed, mutant, transcript) -> HealingScenario.run(
+                seed, hasConsumers, SimulatedJavaClient::new, MurmurProcess.with(mutant, profile), transcript);
     }
 
     private static Simulation cuts(boolean hasConsumers) {

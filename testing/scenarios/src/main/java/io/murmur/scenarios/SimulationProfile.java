@@ -132,13 +132,14 @@ enum SimulationProfile {
                 sloppyFraction,
                 settling,
                 purgeAfter,
-                true,
+                SimulatedJavaClient::new,
                 true,
                 true,
                 eviction,
                 this == KEPT,
                 hasConsumers,
-                changesReplicas);
+                changesReplicas,
+                false);
     }
 
     static SimulationProfile bySeed(long seed) {

@@ -1,18 +1,10 @@
 package io.murmur.simulation;
 
-import static io.murmur.simulation.Choices.pick;
-import static io.murmur.simulation.ClusterScenario.CLIENT_TIMEOUT;
-
-import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.Member;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
-import io.murmur.protocol.WriteAttempts;
 import io.murmur.simulation.Operation.Failed;
 import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Read;
@@ -20,32 +12,13 @@ import io.murmur.simulation.Operation.Result;
 import io.murmur.simulation.Operation.Written;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A scripted client that sends plain reads and writes over the simulated network. It also retries after a failure. */
+/** A scripted client that sends plain reads and writes over the simulated network. */
 final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> {
 
-    private final ClientEnvironment environment;
     private final History history;
-    /** The offset of the client's clock from the simulated time. */
-    private final long skewMillis;
-
-    /** The attempts of the current call, by request id. */
-    private final Map<Long, WriteAttempts.Attempt> attempts = new HashMap<>();
-
-    private long lastId;
-    private int retriesLeft;
-    private long invokedNanos;
-    private boolean wasRetried;
-    private @Nullable WriteAttempts writeAttempts;
-    private @Nullable Timer retryTimer;
-    private @Nullable SimulatedCall current;
-    private @Nullable Timer timeoutTimer;
 
     SimulatedClient(
             World world,
@@ -53,111 +26,33 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
             String name,
             History history,
             ClientScript<SimulatedCall, List<Result>> script,
-            Supplier<List<NodeId>> coordinators,
-            boolean allowsRetries) {
-        super(world, name, script, coordinators, allowsRetries);
+            ClientLibrary.@Nullable Factory javaClient) {
+        super(world, id, name, script, javaClient);
         this.history = history;
-        long maxSkew = ClusterScenario.MAX_CLOCK_DRIFT.toMillis() / 2;
-        this.skewMillis = random.nextBoolean() ? random.nextLong(20) : random.nextLong(-maxSkew, maxSkew);
-        this.environment = world.addClient(id, name, this::receive);
     }
 
     @Override
     void invoke(SimulatedCall call) {
-        current = call;
-        attempts.clear();
-        retriesLeft = isRetrying ? MAX_ATTEMPTS - 1 : 0;
-        invokedNanos = world.nowNanos();
-        wasRetried = false;
-        IdempotencyKey origin =
-                new IdempotencyKey(stamp(skewMillis, call.coordinator()), invokedNanos, false, world.clientId(name));
-        writeAttempts = new WriteAttempts(origin, false, timestamp -> timestampAbove(timestamp, skewMillis));
-        timeoutTimer = environment.timers().after(CLIENT_TIMEOUT, this::onTimeout);
-        send(call, call.coordinator());
+        long invokedNanos = world.nowNanos();
+        library.call(
+                call.coordinator(), call::request, outcome -> complete(call, invokedNanos, resultsOf(call, outcome)));
     }
 
-    private void send(SimulatedCall call, NodeId coordinator) {
-        if (retryTimer != null) {
-            retryTimer.cancel();
-        }
-        lastId++;
-        long deadlineNanos =
-                environment.clock().monotonicNanos() + CLIENT_TIMEOUT.toNanos() - (world.nowNanos() - invokedNanos);
-        WriteAttempts.Attempt attempt = Objects.requireNonNull(writeAttempts)
-                .next(origin -> call.request(lastId, world.ringEpoch(), deadlineNanos, origin));
-        attempts.put(lastId, attempt);
-        environment.network().send(coordinator, attempt.request());
-        if (retriesLeft > 0) {
-            retryTimer = environment.timers().after(retryDelay(), () -> retry(call));
-        }
-    }
-
-    private void retry(SimulatedCall call) {
-        retriesLeft--;
-        wasRetried = true;
-        world.count("requests retried");
-        List<NodeId> others = coordinators.get().stream()
-                .filter(node -> isSameRegion(node, call.coordinator()))
-                .toList();
-        send(call, others.isEmpty() ? call.coordinator() : pick(random, others));
-    }
-
-    /** Returns whether two nodes share a region. Retries stay in the region, because the LOCAL levels depend on it. */
-    private boolean isSameRegion(NodeId one, NodeId other) {
-        Ring ring = world.newestRing();
-        Member first = ring == null ? null : ring.member(one);
-        Member second = ring == null ? null : ring.member(other);
-        return first != null && second != null && first.region().equals(second.region());
-    }
-
-    private void onTimeout() {
-        if (current != null) {
-            Failed unknown = new Failed("no reply", Effect.UNKNOWN);
-            complete(current, Collections.nCopies(current.targets().size(), unknown));
-        }
-    }
-
-    private void receive(NodeId from, Message message) {
-        WriteAttempts.Attempt attempt = attempts.remove(message.id());
-        if (current == null || writeAttempts == null || attempt == null) {
-            return;
-        }
-        ClientReply reply = (ClientReply) message;
-        if (attempt.request().origin() != null) {
-            reply = message.id() == lastId
-                    ? writeAttempts.onReply(attempt, reply)
-                    : writeAttempts.onLateReply(attempt, reply);
-        }
+    private List<Result> resultsOf(SimulatedCall call, ClientLibrary.Outcome outcome) {
+        ClientReply reply = outcome.reply();
         if (reply == null) {
-            return;
+            return Collections.nCopies(call.targets().size(), new Failed("no reply", outcome.effectOf(null)));
         }
-        if (writeAttempts.canRestamp()) {
-            wasRetried = true;
-            world.count("writes restamped by their clients");
-            send(current, from);
-            return;
-        }
-        List<ClientReply.Result> results = results(reply, current);
-        if (results.size() != current.targets().size()) {
+        List<ClientReply.Result> results = results(reply, call);
+        if (results.size() != call.targets().size()) {
             world.violation(new Violation(
-                    "a reply matches its request", world.formatter().of(message)));
-            return;
+                    "a reply matches its request", world.formatter().of(reply)));
+            return Collections.nCopies(call.targets().size(), new Failed("wrong reply", Effect.UNKNOWN));
         }
-        boolean hasFailed = results.stream().anyMatch(ClientReply.Failed.class::isInstance);
-        if (hasFailed && message.id() != lastId) {
-            return;
-        }
-        if (hasFailed && retriesLeft > 0) {
-            retry(current);
-            return;
-        }
-        boolean isClear = current.isClear();
-        complete(
-                current,
-                results.stream()
-                        .map(this::result)
-                        .map(result -> isClear && result instanceof Written ? new Written(null, 0) : result)
-                        .toList());
+        return results.stream()
+                .map(result -> result(result, outcome))
+                .map(result -> call.isClear() && result instanceof Written ? new Written(null, 0) : result)
+                .toList();
     }
 
     private static List<ClientReply.Result> results(Message message, SimulatedCall call) {
@@ -172,14 +67,11 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
         return message instanceof ClientReply.One one ? List.of(one.result()) : List.of();
     }
 
-    private Result result(ClientReply.Result result) {
+    private static Result result(ClientReply.Result result, ClientLibrary.Outcome outcome) {
         return switch (result) {
             case ClientReply.Value value -> read(value);
             case ClientReply.Written written -> new Written(written.version(), written.hintedAcks());
-            case ClientReply.Failed failed ->
-                new Failed(
-                        failed.failure().name(),
-                        wasRetried ? Effect.UNKNOWN : failed.failure().effect());
+            case ClientReply.Failed failed -> new Failed(failed.failure().name(), outcome.effectOf(failed.failure()));
             default -> throw new IllegalStateException("not a reply to a plain request: " + result);
         };
     }
@@ -190,14 +82,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
         return new Read(cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8), value.seen());
     }
 
-    private void complete(SimulatedCall call, List<Result> results) {
-        current = null;
-        if (timeoutTimer != null) {
-            timeoutTimer.cancel();
-        }
-        if (retryTimer != null) {
-            retryTimer.cancel();
-        }
+    private void complete(SimulatedCall call, long invokedNanos, List<Result> results) {
         for (int i = 0; i < results.size(); i++) {
             SimulatedCall.Target target = call.targets().get(i);
             Operation operation = new Operation(

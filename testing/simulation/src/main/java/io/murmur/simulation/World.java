@@ -3,7 +3,6 @@ package io.murmur.simulation;
 import io.murmur.cluster.Timers;
 import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import java.io.PrintWriter;
@@ -52,6 +51,9 @@ public final class World {
     private final List<Violation> violations = new ArrayList<>();
     private final TreeMap<Long, Ring> rings = new TreeMap<>();
     private @Nullable Ring ring;
+
+    /** The time at which all nodes were first seen with a cluster version above 5. */
+    private long upgradedNanos = Long.MAX_VALUE;
 
     public World(long seed, WorldSettings settings, ProcessFactory factory, Transcript transcript) {
         this.settings = settings;
@@ -104,12 +106,6 @@ public final class World {
         return newest == null ? 0 : newest.epoch();
     }
 
-    /** Returns the client id for a write that the named client starts now. It is 0 before cluster version 6. */
-    long clientId(String client) {
-        Ring newest = newestRing();
-        return newest == null || newest.version() < ClusterVersion.V6 ? 0 : (long) client.hashCode() << 1 | 1;
-    }
-
     /** Returns the newest ring that is published or used by a running process, or null if there is none. */
     public @Nullable Ring newestRing() {
         Ring newest = ring;
@@ -123,7 +119,20 @@ public final class World {
                 }
             }
         }
+        if (newest != null
+                && upgradedNanos == Long.MAX_VALUE
+                && machines.values().stream().noneMatch(Machine::hasVersion5)) {
+            upgradedNanos = nowNanos();
+        }
         return newest;
+    }
+
+    /**
+     * Returns whether a node may have used cluster version 5 at the given time. In that version, writes at majority
+     * levels are last-write-wins. A published ring has the newest version.
+     */
+    public boolean hadVersion5At(long nanos) {
+        return ring == null && nanos < upgradedNanos;
     }
 
     /** Returns the newest ring observed in any process so far, including dead processes, or null if there is none. */

@@ -46,10 +46,11 @@ final class ToyRegister implements SimulatedProcess {
             0,
             Duration.ofSeconds(3),
             Duration.ofHours(1),
-            false,
+            null,
             false,
             false,
             CacheSizeLimit.Eviction.NONE,
+            false,
             false,
             false,
             false);
