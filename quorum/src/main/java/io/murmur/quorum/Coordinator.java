@@ -120,6 +120,7 @@ final class Coordinator {
     private void putAll(ClientRequest.PutAll all, long sinceNanos, Requester requester, Consumer<ClientReply> reply) {
         List<ClientRequest.PutEntry> entries = all.entries();
         MultiKeyReply batch = multiKeyReply(all.id(), entries.size(), requester.waits(), reply);
+        context.environment().storage().prefetch(all.keys());
         for (int i = 0; i < entries.size(); i++) {
             ClientRequest.PutEntry entry = entries.get(i);
             writes.put(

@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import com.google.common.collect.Lists;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
@@ -149,6 +150,9 @@ public final class QuorumShard {
 
     /** Serves a batch of writes. All its keys must belong to this shard. */
     public void receive(NodeId from, StoreWrites request) {
+        if (request.writes().size() > 1 && request.writes().getFirst() instanceof PeerRequest.Accept) {
+            prefetch(Lists.transform(request.writes(), PeerRequest::key));
+        }
         WriteAcknowledgements.serve(
                 environment,
                 replica,

@@ -7,9 +7,11 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.timing.WaitCause;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
+import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.WriteAcknowledgements;
 import java.time.Duration;
@@ -57,12 +59,22 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         final BatchedWrite call;
         final PeerRequest.Store request;
 
+        // Copied from the call, whose objects have left the CPU cache when the replies arrive.
+        final ReplicaPlan plan;
+        final QuorumRule rule;
+        final WaitRecorder waits;
+        final long startedNanos;
+
         /** The replicas that have acknowledged, as a bit mask of indexes in the write's plan. */
         int holders;
 
         Write(long id, BatchedWrite call) {
             this.call = call;
             this.request = call.request(id);
+            this.plan = call.plan();
+            this.rule = plan.rule(call.level());
+            this.waits = call.trace().callerWaits();
+            this.startedNanos = call.trace().startedNanos();
         }
     }
 
@@ -215,16 +227,11 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
             Write write = writes.get(index);
             boolean isAwaited = (completed & bit) == 0;
             if (isAwaited && (attached & bit) != 0) {
-                boolean awaitsDisk =
-                        (unconfirmed & bit) == 0 && (write.call.plan().localMask() & ~write.holders) != 0;
-                write.call
-                        .trace()
-                        .callerWaits()
-                        .addWait(awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA, sentNanos, now);
+                boolean awaitsDisk = (unconfirmed & bit) == 0 && (write.plan.localMask() & ~write.holders) != 0;
+                write.waits.addWait(awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA, sentNanos, now);
             }
             // A slow write needs a trace for the slow log.
-            boolean isSlow =
-                    isAwaited && context.isSlow(now - write.call.trace().startedNanos());
+            boolean isSlow = isAwaited && context.isSlow(now - write.startedNanos);
             if ((attached & bit) == 0 || isSlow) {
                 forward(target.node, index, reply.replyTo(index));
             } else {
@@ -235,13 +242,13 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     }
 
     private void count(Target holder, Write write, long bit) {
-        ReplicaPlan plan = write.call.plan();
+        ReplicaPlan plan = write.plan;
         write.holders |= 1 << plan.indexOf(holder.node);
         unconfirmed &= ~bit;
         if (write.holders == plan.all()) {
             attached &= ~bit;
         }
-        if ((completed & bit) == 0 && plan.rule(write.call.level()).isMetBy(write.holders, plan)) {
+        if ((completed & bit) == 0 && write.rule.isMetBy(write.holders, plan)) {
             completed |= bit;
             context.times().recordRoundTrip(holder.repliedNanos - sentNanos);
             write.call.complete(write.holders);
@@ -279,7 +286,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         }
         attached &= ~bit;
         Write write = writes.get(index);
-        ReplicaPlan plan = write.call.plan();
+        ReplicaPlan plan = write.plan;
         TraceRecorder trace = traceOf(write, (unconfirmed & bit) == 0);
         if ((completed & bit) == 0) {
             write.call.resume(write.request, write.holders, sentNanos);
@@ -296,7 +303,7 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     /** Builds a trace of a write's progress so far. Uses the time of each replica's latest reply to the batch. */
     private TraceRecorder traceOf(Write write, boolean isSentToSelf) {
         TraceRecorder trace = write.call.trace();
-        ReplicaPlan plan = write.call.plan();
+        ReplicaPlan plan = write.plan;
         for (Target target : targets) {
             int index = plan.indexOf(target.node);
             if (index >= 0 && (isSentToSelf || index != plan.self())) {

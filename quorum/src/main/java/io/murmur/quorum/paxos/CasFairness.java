@@ -69,6 +69,10 @@ final class CasFairness {
         return period != null && now - period.conflictNanos < CONTENTION_NANOS + 8 * period.yieldNanos;
     }
 
+    boolean isTracking(Key key) {
+        return !periods.isEmpty() && periods.containsKey(key);
+    }
+
     /** Returns the remaining yield time of a key, or 0. */
     long remainingNanos(Key key, long now) {
         YieldPeriod period = periods.isEmpty() ? null : periods.get(key);

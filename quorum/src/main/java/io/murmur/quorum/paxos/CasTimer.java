@@ -161,7 +161,9 @@ final class CasTimer {
 
     /** Records an accepted proposal, and returns whether a conflict preceded it. */
     boolean recordSuccess() {
-        fairness.recordSuccess(key, conflicts > 0, now());
+        if (fairness.isTracking(key)) {
+            fairness.recordSuccess(key, conflicts > 0, now());
+        }
         return conflicts > 0;
     }
 

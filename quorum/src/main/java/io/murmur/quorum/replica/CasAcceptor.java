@@ -65,16 +65,16 @@ public final class CasAcceptor implements PaxosPromises {
     private long @Nullable [] floors;
 
     /**
-     * The highest timestamp of a retired promise in each slot; null until the first is retired. Distinguishes a late
-     * cell that a proposer may have missed from one that is merely superseded.
+     * The highest timestamp of a retired promise in each slot. Distinguishes a late cell that a proposer may have missed
+     * from one that is merely superseded.
      */
-    private long @Nullable [] retiredTimestamps;
+    private final SlotMaximums retired = new SlotMaximums(0);
 
     /** The highest timestamp of any cell or ballot received in each slot. */
     private final SlotMaximums latest;
 
-    /** The number of evicting range tombstones received in each slot. */
-    private final int[] evictions = new int[Slots.COUNT];
+    /** The number of evicting range tombstones received in each slot; null until the first. */
+    private int @Nullable [] evictions;
 
     /** For each cache, the timestamp up to which pinned cells are not acknowledged. */
     private final Map<String, Long> fences = new HashMap<>();
@@ -168,7 +168,7 @@ public final class CasAcceptor implements PaxosPromises {
     /** Returns the {@linkplain #fence fence} that preempts a cell, or null if none does. */
     @Nullable
     Version preemptingFence(Key key, Cell cell) {
-        Long fence = fences.get(key.cache());
+        Long fence = fences.isEmpty() ? null : fences.get(key.cache());
         return fence != null && cell.version().timestamp() <= fence && PinnedCells.isPinned(cell)
                 ? new Version(fence, NodeId.GREATEST)
                 : null;
@@ -199,8 +199,7 @@ public final class CasAcceptor implements PaxosPromises {
      * stored cell made it redundant.
      */
     boolean mayHaveRetiredPromise(Key key, Version version) {
-        return retiredTimestamps != null
-                && Long.compareUnsigned(version.timestamp(), retiredTimestamps[key.slot()]) <= 0;
+        return Long.compareUnsigned(version.timestamp(), retired.of(key.slot(), key.slot())) <= 0;
     }
 
     /**
@@ -257,7 +256,7 @@ public final class CasAcceptor implements PaxosPromises {
         Version before = previous == null ? null : previous.ballot;
         Invariants.check(before == null || ballot.isAfter(before), "a promise went back from %s to %s", before, ballot);
         Promise promise = previous == null
-                ? new Promise(ballot, requestId, null, isPromisedAhead, evictions[key.slot()])
+                ? new Promise(ballot, requestId, null, isPromisedAhead, evictionsIn(key.slot()))
                 : new Promise(ballot, requestId, previous.unsettled, isPromisedAhead, previous.evictionsBefore);
         promise.isFirst = previous == null;
         promises.putLast(key, promise);
@@ -296,6 +295,10 @@ public final class CasAcceptor implements PaxosPromises {
             bytes -= key.bytes().length;
             Invariants.checkNotNegative(bytes, "bytes of promised keys");
         }
+    }
+
+    private int evictionsIn(int slot) {
+        return evictions == null ? 0 : evictions[slot];
     }
 
     private void updateHighestPromise(long timestamp) {
@@ -344,6 +347,7 @@ public final class CasAcceptor implements PaxosPromises {
             }
         } else if (RangeTombstone.isEviction(key, version)) {
             // Eviction range tombstones are too frequent to scan all promises for each one.
+            evictions = evictions == null ? new int[Slots.COUNT] : evictions;
             for (int slot = key.slot(); slot <= RangeTombstone.lastSlot(key); slot++) {
                 evictions[slot]++;
             }
@@ -363,18 +367,7 @@ public final class CasAcceptor implements PaxosPromises {
         Promise promise = promises.isEmpty() ? null : promises.get(key);
         if (promise != null && !promise.ballot.isAfter(version)) {
             remove(key);
-            recordRetired(key.slot(), promise.ballot.timestamp());
-        }
-    }
-
-    private void recordRetired(int slot, long timestamp) {
-        long[] bySlot = retiredTimestamps;
-        if (bySlot == null) {
-            bySlot = new long[Slots.COUNT];
-            retiredTimestamps = bySlot;
-        }
-        if (Long.compareUnsigned(timestamp, bySlot[slot]) > 0) {
-            bySlot[slot] = timestamp;
+            retired.add(key.slot(), promise.ballot.timestamp());
         }
     }
 
@@ -389,7 +382,7 @@ public final class CasAcceptor implements PaxosPromises {
         Promise promise = promises.isEmpty() ? null : promises.get(key);
         Version unsettled = promise == null ? null : promise.unsettled;
         boolean isEvictedSince = promise != null
-                && promise.evictionsBefore != evictions[key.slot()]
+                && promise.evictionsBefore != evictionsIn(key.slot())
                 && cell.version().isSynthetic();
         if (cell.isUnsettled()
                 || isEvictedSince

@@ -8,14 +8,15 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -117,8 +118,8 @@ final class RecentWrites {
     /** Overtaken writes that were retries; see {@link #RETRY}. */
     private final Set<WriteId> overtakenRetries = new LinkedHashSet<>();
 
-    /** The {@linkplain #track tracked} writes whose outcome the storage has not reported yet. */
-    private final Set<WriteId> unfinished = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The {@linkplain #track tracked} writes, from the oldest one whose outcome the storage has not reported yet. */
+    private final Queue<TrackedWrite> unfinished = new ArrayDeque<>();
 
     private long forgottenTimestamp;
 
@@ -176,10 +177,30 @@ final class RecentWrites {
      * @return the callback to pass to the storage instead of {@code callback}
      */
     Consumer<WriteOutcome> track(Key key, Version version, Consumer<WriteOutcome> callback) {
-        WriteId write = new WriteId(key, version);
+        TrackedWrite write = new TrackedWrite(key, version, callback);
         unfinished.add(write);
-        return outcome -> {
-            unfinished.remove(write);
+        return write;
+    }
+
+    private final class TrackedWrite implements Consumer<WriteOutcome> {
+        private final Key key;
+        private final Version version;
+        /** Null once the write has finished. */
+        private @Nullable Consumer<WriteOutcome> callback;
+
+        TrackedWrite(Key key, Version version, Consumer<WriteOutcome> callback) {
+            this.key = key;
+            this.version = version;
+            this.callback = callback;
+        }
+
+        @Override
+        public void accept(WriteOutcome outcome) {
+            Consumer<WriteOutcome> onDone = Objects.requireNonNull(callback);
+            callback = null;
+            while (!unfinished.isEmpty() && unfinished.element().callback == null) {
+                unfinished.remove();
+            }
             boolean mayHaveBeenRead = switch (outcome) {
                 case WriteOutcome.Stored stored -> stored.mayHaveBeenVisible();
                 case WriteOutcome.Refused refused -> refused.fault() != StorageFault.OVERLOADED;
@@ -187,8 +208,8 @@ final class RecentWrites {
             if (mayHaveBeenRead) {
                 recordSuperseded(key, version, false, true, clock.monotonicNanos());
             }
-            callback.accept(outcome);
-        };
+            onDone.accept(outcome);
+        }
     }
 
     /** Returns the highest timestamp of any cell that may be missing from this history. */
@@ -205,10 +226,10 @@ final class RecentWrites {
         Arrivals arrivals = new Arrivals(new HashSet<>(), new HashSet<>(), new TreeSet<>(), new HashSet<>());
         collect(key, timestamp, 0, arrivals);
         collect(rangeTombstone, timestamp, PLAIN, arrivals);
-        for (WriteId write : unfinished) {
-            if (write.origin().timestamp() >= timestamp && write.key().equals(key)) {
-                arrivals.others().add(CellId.of(write.origin()));
-                arrivals.counted().add(CellId.of(write.origin()));
+        for (TrackedWrite write : unfinished) {
+            if (write.callback != null && write.version.timestamp() >= timestamp && write.key.equals(key)) {
+                arrivals.others().add(CellId.of(write.version));
+                arrivals.counted().add(CellId.of(write.version));
             }
         }
         return arrivals;

@@ -529,9 +529,7 @@ public final class Replica {
             rejectProposal(accept, epoch, conflicting, reply);
             return;
         }
-        Version highest = accept.isBlind() ? storage.highestVersion(accept.key()) : null;
-        if (highest != null
-                && !highest.isAfter(Objects.requireNonNull(accept.basis()).version())) {
+        if (meetsConditionInMemory(accept)) {
             accept(accept, epoch, cache, arrivedNanos, reply);
             return;
         }
@@ -551,6 +549,16 @@ public final class Replica {
                             accept.id(), epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE)));
             }
         });
+    }
+
+    private boolean meetsConditionInMemory(PeerRequest.Accept accept) {
+        if (accept.isBlind()) {
+            Version highest = storage.highestVersion(accept.key());
+            return highest != null
+                    && !highest.isAfter(Objects.requireNonNull(accept.basis()).version());
+        }
+        ReadOutcome.Found found = storage.readFromMemory(accept.key());
+        return found != null && checkCondition(accept, found.cell()) == null;
     }
 
     /** Returns the version with which to reject a conditional proposal after reading the key, or null to continue. */

@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Returns a connection's requests in order, and decodes consecutive {@code GET}s ahead to prefetch their keys. Key
- * lookups are dominated by CPU cache misses, which overlap when the lookups run in one tight loop.
+ * Returns a connection's requests in order, and decodes consecutive small {@code GET}, {@code SET}, {@code INCR} and
+ * {@code HSET} commands ahead to prefetch their keys. Key lookups are dominated by CPU cache misses, which overlap
+ * when the lookups run in one tight loop.
  *
  * <p>Look-ahead affects only performance. It stops after the first other command, which might change how later input is
  * decoded. A protocol error is reported only after all earlier requests. Not thread-safe.
@@ -20,8 +21,10 @@ final class RequestQueue {
     /** Maximum number of keys prefetched at a time. */
     static final int MAX_KEYS = 16;
 
-    /** Maximum size of a prefetched key. Bounds the memory of the look-ahead, except for its last request. */
+    /** Maximum size of a key or other argument. Bounds the memory of the look-ahead, except for its last request. */
     static final int MAX_KEY_BYTES = 1024;
+
+    private static final int MAX_ARGUMENTS = 6;
 
     private final RequestDecoder decoder;
     private final Consumer<List<byte[]>> prefetcher;
@@ -33,7 +36,7 @@ final class RequestQueue {
     /**
      * Creates a queue.
      *
-     * @param prefetcher receives the keys of two or more consecutive {@code GET}s
+     * @param prefetcher receives the keys of two or more consecutive commands
      */
     RequestQueue(RequestDecoder decoder, Consumer<List<byte[]>> prefetcher) {
         this.decoder = decoder;
@@ -54,7 +57,7 @@ final class RequestQueue {
             return null;
         }
         CommandRequest request = decoder.next(in);
-        if (request != null && in.isReadable() && isPrefetchableGet(request)) {
+        if (request != null && in.isReadable() && isPrefetchable(request)) {
             lookAhead(in, request);
         }
         return request;
@@ -70,7 +73,7 @@ final class RequestQueue {
                     break;
                 }
                 ahead.add(request);
-                if (!isPrefetchableGet(request)) {
+                if (!isPrefetchable(request)) {
                     break;
                 }
                 keys.add(request.argument(1));
@@ -83,8 +86,16 @@ final class RequestQueue {
         }
     }
 
-    private static boolean isPrefetchableGet(CommandRequest request) {
-        return request.size() == 2 && request.is(0, "get") && request.argument(1).length <= MAX_KEY_BYTES;
+    private static boolean isPrefetchable(CommandRequest request) {
+        if (request.size() < 2 || request.size() > MAX_ARGUMENTS) {
+            return false;
+        }
+        for (int index = 1; index < request.size(); index++) {
+            if (request.argument(index).length > MAX_KEY_BYTES) {
+                return false;
+            }
+        }
+        return request.is(0, "get") || request.is(0, "set") || request.is(0, "incr") || request.is(0, "hset");
     }
 
     /** Returns whether a decoded request or a protocol error is queued. */
