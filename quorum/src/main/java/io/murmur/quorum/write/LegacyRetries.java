@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits when the coordinator restamps one round of a write whose client has no client id. Such a client retries with
  * its first version, so a retry can miss the restamped cell, which may then overwrite a later write. These rules make
- * that rare, but not impossible (decision 0024). Only cluster version 5 and its clients need this class.
+ * that rare, but not impossible (decision 0080). Only cluster version 5 and its clients need this class.
  *
  * <p>Sets of replicas are bit masks of indexes in the plan.
  */
