@@ -145,6 +145,18 @@ class NearCacheTest {
     }
 
     @Test
+    void refreshDoesNotTrustVersionOfOwnWrite() {
+        NearCacheSource<String, String> source =
+                new PlainNearCacheSource<>((InternalCache<String, String>) cache.async());
+        Found<String> own = new Found<>(Optional.of("overwritten"), 0)
+                .writtenAs(source.store("key", "last").version().orElseThrow());
+
+        assertThat(source.revalidate(Map.of("key", own)).get("key"))
+                .extracting(Found::value)
+                .isEqualTo(Optional.of("last"));
+    }
+
+    @Test
     void refreshDecodesOnlyChangedValues() {
         AtomicInteger decoded = new AtomicInteger();
         Codec<String> counting = Codec.of(Codec.string()::encode, bytes -> {

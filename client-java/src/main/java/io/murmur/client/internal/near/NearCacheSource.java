@@ -69,7 +69,9 @@ public interface NearCacheSource<K, V> {
             if (read.value().isEmpty()) {
                 return null;
             }
-            Found<V> found = version.isPresent() && version.equals(read.version())
+            // The version of an atomic operation may belong to a later write in the same proposal.
+            boolean wasRead = !renewableUntil.equals(Instant.EPOCH);
+            Found<V> found = wasRead && version.isPresent() && version.equals(read.version())
                     ? this
                     : decode.apply(read.value().get());
             return found == null ? null : found.readAs(read);
