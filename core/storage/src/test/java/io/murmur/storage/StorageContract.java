@@ -20,6 +20,7 @@ import io.murmur.model.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -399,5 +400,41 @@ public abstract class StorageContract {
             assertThat(read(other)).isEqualTo(expected.get(other));
         }
         assertThat(scanAll(0, Slots.COUNT - 1, 10)).isEqualTo(entries(expected, 0, Slots.COUNT - 1));
+    }
+
+    @Test
+    void highestVersionIsExactOrASyntheticUpperBound() {
+        assertThat(highestVersion(key(0))).isEqualTo(Version.ZERO);
+        for (int i = 0; i < 400; i++) {
+            write(key(i), i % 5 == 0 ? tombstone(1_000 + i) : live(1_000 + i, 200));
+        }
+        for (int i = 0; i < 400; i += 3) {
+            write(key(i), live(1 + i, 10));
+        }
+
+        for (int i = 0; i < 400; i++) {
+            Version stored = new Version(1_000 + i, NODE);
+            assertThat(highestVersion(key(i)))
+                    .matches(highest -> highest.isSynthetic() ? highest.isAfter(stored) : highest.equals(stored));
+        }
+    }
+
+    @Test
+    void highestVersionDoesNotIgnorePendingWrite() {
+        write(key(0), live(1, 10));
+        Cell pending = live(2, 10);
+
+        Optional<Version> highest = bench().execute((storage, callback) -> {
+            storage.write(key(0), pending, Durability.FSYNC, outcome -> {});
+            callback.accept(Optional.ofNullable(storage.highestVersion(key(0))));
+        });
+
+        assertThat(highest).isIn(Optional.empty(), Optional.of(pending.version()));
+    }
+
+    private Version highestVersion(Key key) {
+        Optional<Version> highest = bench().execute(
+                        (storage, callback) -> callback.accept(Optional.ofNullable(storage.highestVersion(key))));
+        return highest.orElseThrow();
     }
 }
