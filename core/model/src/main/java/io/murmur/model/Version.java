@@ -45,6 +45,11 @@ public record Version(long timestamp, NodeId node) implements Comparable<Version
         return node.equals(NodeId.GREATEST);
     }
 
+    /** Returns the highest version below this one, whose node id must not be zero. No cell has such a version. */
+    public Version predecessor() {
+        return new Version(timestamp, new NodeId(node.high() - (node.low() == 0 ? 1 : 0), node.low() - 1));
+    }
+
     public boolean isAfter(Version other) {
         return compareTo(other) > 0;
     }

@@ -119,11 +119,26 @@ public final class CasCall<R> {
         return change instanceof BlindWrite write ? write : null;
     }
 
+    /**
+     * Returns the version to report when a cell has been chosen. A put or delete that the cell has already overwritten
+     * gets a lower one, because a client-side cache ignores the invalidation for the version of its own write.
+     */
+    Version reportedVersion(Cell chosen) {
+        return change instanceof BlindWrite write && !write.matches(chosen)
+                ? chosen.version().predecessor()
+                : chosen.version();
+    }
+
     /** Returns whether the operation may change the key now; see {@link CallTimes#mayStart}. */
     boolean mayStart(CallTimes times, long nowNanos) {
         return isRetryable
                 || isTransactionStep()
                 || times.mayStart(trace.startedNanos(), nowNanos, callback.requester());
+    }
+
+    /** Returns whether the deadline has passed, or the client may have given up. */
+    boolean isAbandoned(CallTimes times, long nowNanos) {
+        return nowNanos - trace.deadlineNanos() >= 0 || !mayStart(times, nowNanos);
     }
 
     /** Returns whether the id is that of a client of release 0.2.0, whose retries can only be guessed from the time. */

@@ -211,6 +211,9 @@ public final class CasCoordinator {
         if (rejection == null) {
             rejection = context.times().observe(origin);
         }
+        if (rejection == null && change instanceof BlindWrite && call.isAbandoned(context.times(), context.now())) {
+            rejection = Failure.Timeout.notStarted(plan.rule(level).required(plan.all(), plan));
+        }
         if (rejection != null) {
             call.fail(rejection);
             return;

@@ -699,7 +699,7 @@ final class CasProposer implements PendingOperation {
     private void recordInDoubt() {
         Proposal proposal = unresolvedProposal();
         if (proposal != null) {
-            doubts.add(proposal.cell().version(), plan.epoch(), proposal.operations());
+            doubts.add(proposal.ancestry().getFirst(), plan.epoch(), proposal.operations());
         }
     }
 
@@ -820,9 +820,17 @@ final class CasProposer implements PendingOperation {
                 && round.canSkipAccept(current)) {
             completeReadOnly(round, batch);
         } else {
-            boolean isSettled = current == null || round.isSettled(current);
+            // A new owner receives cells without their links, even if they are settled.
+            boolean areLinksKnown = current == null || (round.isSettled(current) && !plan.isJoint());
             accept(batch.propose(
-                    version -> isSettled ? null : round.promised().linkOf(version), null, preparing.isFollowUp()));
+                    version -> {
+                        PeerReply.ProposalRecord own = doubts.linkOf(version);
+                        return own != null || areLinksKnown
+                                ? own
+                                : round.promised().linkOf(version);
+                    },
+                    null,
+                    preparing.isFollowUp()));
         }
     }
 
@@ -944,9 +952,10 @@ final class CasProposer implements PendingOperation {
         timer.resetConflicts();
         timer.resetRoundTimeout();
         int required = plan.rule(level).required(holders, plan);
+        int counted = plan.isJoint() ? plan.rule(level).counted(holders, plan) : Integer.bitCount(holders);
         int waiting = queue.size() - all.size();
         for (Applied<?> applied : all) {
-            applied.complete(cell == null ? null : cell.version(), Integer.bitCount(holders), required);
+            applied.complete(cell == null ? null : applied.call().reportedVersion(cell), counted, required);
         }
         if (state instanceof Ended) {
             return;

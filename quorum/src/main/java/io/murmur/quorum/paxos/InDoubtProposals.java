@@ -5,6 +5,7 @@ import static io.murmur.quorum.paxos.AncestrySearch.UNKNOWN;
 
 import com.google.common.collect.Lists;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.PeerReply.ProposalRecord;
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.quorum.paxos.CasCall.Applied;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks in-doubt proposals: cells that some replicas may have accepted, without confirmation from a majority.
@@ -21,8 +23,8 @@ import java.util.Set;
  */
 final class InDoubtProposals {
 
-    /** A proposed cell's version, the partition's epoch at the time, and the operations that produced the cell. */
-    private record Proposal(Version version, long epoch, List<Applied<?>> applied) {}
+    /** A proposed cell's link, the partition's epoch at the time, and the operations that produced the cell. */
+    private record Proposal(ProposalRecord link, long epoch, List<Applied<?>> applied) {}
 
     /** The resolved outcome of the in-doubt proposals. */
     sealed interface Resolution {
@@ -43,8 +45,8 @@ final class InDoubtProposals {
         return proposals.isEmpty();
     }
 
-    void add(Version version, long epoch, List<Applied<?>> applied) {
-        proposals.add(new Proposal(version, epoch, applied));
+    void add(ProposalRecord link, long epoch, List<Applied<?>> applied) {
+        proposals.add(new Proposal(link, epoch, applied));
     }
 
     void clear() {
@@ -53,7 +55,14 @@ final class InDoubtProposals {
 
     /** Returns the versions of the proposals, in ascending order. */
     List<Version> versions() {
-        return Lists.transform(proposals, Proposal::version);
+        return Lists.transform(proposals, proposal -> proposal.link().version());
+    }
+
+    /** Returns the link of the in-doubt proposal with this version, or null. */
+    @Nullable
+    ProposalRecord linkOf(Version version) {
+        int index = versions().indexOf(version);
+        return index < 0 ? null : proposals.get(index).link();
     }
 
     /** Returns the in-doubt operations that modify the key. Read-only operations are always safe to apply again. */

@@ -1,5 +1,6 @@
 package io.murmur.quorum.plan;
 
+import com.google.common.primitives.Ints;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
@@ -210,7 +211,8 @@ public final class ReplicaPlan {
         return level instanceof Consistency.Named named
                 && switch (named) {
                     case QUORUM, SERIAL, LOCAL_SERIAL -> true;
-                    case LOCAL_QUORUM, EACH_QUORUM, ALL -> isWithinLocalRegion();
+                    case LOCAL_QUORUM -> isWithinLocalRegion();
+                    case EACH_QUORUM, ALL -> Ints.contains(regionMasks, all());
                     case ANY, ONE, TWO, THREE, LOCAL_ONE -> false;
                 };
     }

@@ -202,6 +202,12 @@ public final class Replica {
         Failure rejection = rejection(request, currentRing, partitionEpoch, cache);
         if (rejection != null || cache == null) {
             counters.increment(QuorumCounter.REPLICA_REJECTIONS);
+            if (rejection instanceof Failure.StaleRing
+                    && request instanceof PeerRequest.Accept accept
+                    && checkProposal(accept) == null) {
+                // The cell may still be streamed to this node, without its link.
+                acceptor.link(accept.key(), accept.links(), null);
+            }
             Failure reason = rejection != null
                     ? rejection
                     : QuorumFailures.unknownCache(request.key().cache());
