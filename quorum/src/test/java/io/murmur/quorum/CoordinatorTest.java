@@ -12,7 +12,6 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Read;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
-import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Counters;
@@ -33,6 +32,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests request validation, admission control and reply assembly in the coordinator. */
 class CoordinatorTest {
@@ -115,7 +116,7 @@ class CoordinatorTest {
 
     @Test
     void defaultsToLevelOfCache() {
-        bench.get(null);
+        bench.warmUp().get(null);
         bench.put("value", null);
 
         assertThat(bench.replies).isEmpty();
@@ -223,20 +224,22 @@ class CoordinatorTest {
         assertThat(bench.replies.get(0).id()).isEqualTo(9);
     }
 
-    @Test
-    void multiPutReturnsPerEntryResultsInOrder() {
-        bench.submit(new ClientRequest.PutAll(
-                9,
-                1,
-                bench.inFiveSeconds(),
-                List.of(
-                        new PutEntry(KEY, TypedValue.string(bytes("one"))),
-                        new PutEntry(FOREIGN, TypedValue.string(bytes("two"))),
-                        new PutEntry(ANOTHER, TypedValue.string(bytes("three")))),
-                1_000,
-                Consistency.QUORUM));
-        List<Write> writes = bench.sentTo(SECOND, Write.class);
-        assertThat(writes).extracting(Write::key).containsExactly(KEY, ANOTHER);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void multiPutReturnsPerEntryResultsInOrder(Consistency.Named level) {
+        bench.warmUp()
+                .submit(new ClientRequest.PutAll(
+                        9,
+                        1,
+                        bench.inFiveSeconds(),
+                        List.of(
+                                new PutEntry(KEY, TypedValue.string(bytes("one"))),
+                                new PutEntry(FOREIGN, TypedValue.string(bytes("two"))),
+                                new PutEntry(ANOTHER, TypedValue.string(bytes("three")))),
+                        1_000,
+                        level));
+        List<PeerRequest.Store> writes = bench.sentTo(SECOND, PeerRequest.Store.class);
+        assertThat(writes).extracting(PeerRequest.Store::key).containsExactly(KEY, ANOTHER);
         bench.receive(SECOND, new PeerReply.WriteReply(writes.get(1).id(), 1, null));
         bench.receive(
                 SECOND,
@@ -247,7 +250,7 @@ class CoordinatorTest {
         assertThat(failure(results.get(0))).isEqualTo(new Failure.Timeout(1, 2, Failure.Effect.UNKNOWN));
         assertThat(failure(results.get(1))).isInstanceOf(Failure.BadRequest.class);
         assertThat(results.get(2)).isEqualTo(new Written(writes.get(1).cell().version(), 2, 2, 0));
-        assertThat(expiresAt(KEY)).isEqualTo(WALL_MILLIS + 1_000);
+        assertThat(expiresAt(ANOTHER)).isEqualTo(WALL_MILLIS + 1_000);
     }
 
     @Test

@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how a coordinator, node 1, handles joint rings and ring changes during a request. */
 class RingChangeTest {
@@ -144,12 +146,15 @@ class RingChangeTest {
         assertThat(disjoint.failure(Failure.Unavailable.class)).isEqualTo(new Failure.Unavailable(1, 2));
     }
 
-    @Test
-    void writeNeedsQuorumOfOldAndNewOwners() {
-        ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
-        disjoint.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void writeNeedsQuorumOfOldAndNewOwners(Consistency.Named level) {
+        ShardTestBench disjoint =
+                new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6))).warmUp();
+        disjoint.put("value", level);
         assertThat(disjoint.sent).as("all remote replicas").hasSize(5);
 
+        disjoint.promiseIfAsked(SECOND, FOURTH, FIFTH);
         disjoint.acknowledge(SECOND);
         disjoint.acknowledge(THIRD);
         disjoint.acknowledge(FOURTH);
@@ -177,7 +182,7 @@ class RingChangeTest {
     @Test
     void timeoutReportsOwnerSetFurthestFromQuorum() {
         ShardTestBench disjoint = new ShardTestBench(Layouts.moving(2, MEMBERS, nodes(1, 2, 3), nodes(4, 5, 6)));
-        disjoint.put("value", Consistency.QUORUM);
+        disjoint.put("value", Consistency.TWO);
         disjoint.acknowledge(SECOND);
         disjoint.acknowledge(THIRD);
 
@@ -254,7 +259,7 @@ class RingChangeTest {
     @Test
     void reroutesWriteAfterStaleRingRejection() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Consistency.QUORUM);
+        moving.put("value", Consistency.TWO);
         Cell written = moving.lastTo(SECOND, Write.class).cell();
 
         moving.rejectAsStale(SECOND, 2);
@@ -329,7 +334,7 @@ class RingChangeTest {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.isSlow = true;
         for (int i = 0; i < 50; i++) {
-            moving.put("value " + i, Consistency.QUORUM);
+            moving.put("value " + i, Consistency.TWO);
         }
         moving.get(Consistency.QUORUM);
         moving.sent.clear();
@@ -349,7 +354,7 @@ class RingChangeTest {
     void ignoresRepliesFromBeforeRingChange() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
         moving.storage.isSlow = true;
-        moving.put("value", Consistency.QUORUM);
+        moving.put("value", Consistency.TWO);
         moving.get(Consistency.QUORUM);
         Write previousWrite = moving.lastTo(SECOND, Write.class);
         ReadDigest previousRead = moving.lastTo(SECOND, ReadDigest.class);
@@ -366,13 +371,15 @@ class RingChangeTest {
         assertThat(moving.replies).hasSize(1);
     }
 
-    @Test
-    void doesNotCombineAcksAcrossRings() {
-        ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Consistency.ALL);
+    @ParameterizedTest
+    @EnumSource(names = {"THREE", "ALL"})
+    void doesNotCombineAcksAcrossRings(Consistency.Named level) {
+        ShardTestBench moving = new ShardTestBench(BEFORE).warmUp();
+        moving.put("value", level);
         moving.acknowledge(SECOND);
         moving.adopt(JOINT);
 
+        moving.promiseIfAsked(SECOND, THIRD, FOURTH);
         moving.acknowledge(THIRD);
         moving.acknowledge(FOURTH);
 
@@ -385,7 +392,7 @@ class RingChangeTest {
 
     @Test
     void doesNotRerouteIfPartitionIsUnchanged() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
         bench.get(Consistency.QUORUM);
         int sent = bench.sent.size();
 
@@ -400,9 +407,11 @@ class RingChangeTest {
     }
 
     /** The partition is unchanged in the newer ring, so rerouting cannot help. */
-    @Test
-    void staleRejectionIsFinalIfNewerRingLeavesPartitionUnchanged() {
-        bench.put("value", Consistency.ALL);
+    @ParameterizedTest
+    @EnumSource(names = {"THREE", "ALL"})
+    void staleRejectionIsFinalIfNewerRingLeavesPartitionUnchanged(Consistency.Named level) {
+        bench.put("value", level);
+        bench.promiseIfAsked(SECOND, THIRD, FOURTH);
         bench.rejectAsStale(SECOND, 5);
         assertThat(bench.replies).isEmpty();
 
@@ -436,7 +445,7 @@ class RingChangeTest {
     @Test
     void requestSurvivesDelayedRingNotification() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Consistency.ALL);
+        moving.put("value", Consistency.THREE);
         moving.get(Consistency.ALL);
         Write write = moving.lastTo(SECOND, Write.class);
         ReadDigest read = moving.lastTo(SECOND, ReadDigest.class);
@@ -474,7 +483,7 @@ class RingChangeTest {
     @Test
     void reroutesDoNotCountTowardsRestampLimit() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Consistency.ALL);
+        moving.put("value", Consistency.THREE);
         for (int epoch = 2; epoch < 30; epoch++) {
             moving.adopt(Layouts.atEpoch(epoch, BEFORE));
         }
@@ -496,17 +505,19 @@ class RingChangeTest {
         leaving.adopt(Layouts.owning(3, stay, nodes(2, 3, 4)));
 
         leaving.put("value", Consistency.LOCAL_QUORUM);
+        leaving.promiseIfAsked(SECOND, THIRD);
         leaving.acknowledge(SECOND);
         leaving.acknowledge(THIRD);
 
         assertThat(leaving.result(Written.class).acknowledged()).isEqualTo(2);
     }
 
-    @Test
-    void reroutedRequestKeepsDeadline() {
-        ShardTestBench moving = new ShardTestBench(BEFORE);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void reroutedRequestKeepsDeadline(Consistency.Named level) {
+        ShardTestBench moving = new ShardTestBench(BEFORE).warmUp();
         moving.get(Consistency.QUORUM);
-        moving.put("value", Consistency.QUORUM);
+        moving.put("value", level);
         moving.advance(Duration.ofMillis(400));
         moving.adopt(JOINT);
 
@@ -521,7 +532,7 @@ class RingChangeTest {
     @Test
     void restampsSupersededWriteWhenRerouting() {
         ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Consistency.QUORUM);
+        moving.put("value", Consistency.TWO);
         Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
         moving.supersede(SECOND, greater);
 
@@ -531,10 +542,11 @@ class RingChangeTest {
                 .isTrue();
     }
 
-    @Test
-    void requestSurvivesCompleteRingTransition() {
-        ShardTestBench moving = new ShardTestBench(BEFORE);
-        moving.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void requestSurvivesCompleteRingTransition(Consistency.Named level) {
+        ShardTestBench moving = new ShardTestBench(BEFORE).warmUp();
+        moving.put("value", level);
         moving.adopt(JOINT);
         moving.adopt(later(3, JOINT));
         moving.adopt(Layouts.atEpoch(4, AFTER));
@@ -542,10 +554,13 @@ class RingChangeTest {
 
         moving.calls.receive(THIRD, new PeerReply.WriteReply(1, 4, null));
         moving.adopt(Layouts.atEpoch(5, AFTER));
+        moving.promiseIfAsked(FOURTH);
         moving.acknowledge(FOURTH);
 
-        assertThat(moving.sentTo(THIRD, Write.class)).as("no owner any more").isEmpty();
-        assertThat(moving.lastTo(FOURTH, Write.class).epoch()).isEqualTo(5);
+        assertThat(moving.sentTo(THIRD, PeerRequest.Store.class))
+                .as("no owner any more")
+                .isEmpty();
+        assertThat(moving.lastTo(FOURTH, PeerRequest.Store.class).epoch()).isEqualTo(5);
         assertThat(moving.result()).isInstanceOf(Written.class);
         assertNoPendingWork(moving);
     }
@@ -562,6 +577,26 @@ class RingChangeTest {
 
         assertThat(moving.storage.held).as("no repair under the previous ring").isEmpty();
         assertThat(moving.lastTo(SECOND, ReadDigest.class).epoch()).isEqualTo(3);
+    }
+
+    @Test
+    void reroutesProposalAfterStaleRingRejectionAndIgnoresItsLateAcks() {
+        ShardTestBench moving = new ShardTestBench(BEFORE).warmUp();
+        moving.put("first", Consistency.QUORUM);
+        moving.put("second", Consistency.QUORUM);
+        moving.rejectAsStale(SECOND, 2);
+        moving.rejectAsStale(THIRD, 2);
+
+        moving.adopt(JOINT);
+        nodes(2, 3).forEach(moving::acknowledge);
+        assertThat(moving.replies).isEmpty();
+        moving.respond(SECOND, null);
+        moving.acknowledge(SECOND);
+
+        assertThat(moving.shard.statistics().get(QuorumCounter.WRITES)).isEqualTo(2);
+        assertThat(moving.lastTo(FOURTH, PeerRequest.Accept.class).epoch()).isEqualTo(2);
+        assertNoPendingWork(moving);
+        assertThat(moving.hints.valuesFor(FOURTH)).containsExactly("second");
     }
 
     /** Returns a copy with a newer ring epoch and unchanged partition epochs. */
@@ -588,22 +623,26 @@ class RingChangeTest {
     @Test
     void rejectedRequestIsReroutedWheneverTheNewRingIsPublished() {
         Map<String, Consumer<ShardTestBench>> requests = Map.of(
-                "read", it -> it.get(Consistency.ALL),
+                "read",
+                it -> it.get(Consistency.ALL),
                 "read repair",
-                        it -> {
-                            it.storage.held.put(ShardTestBench.KEY, NEWER);
-                            it.get(Consistency.ALL);
-                            it.respond(SECOND, null);
-                            it.respond(THIRD, null);
-                        },
-                "write", it -> it.put("value", Consistency.ALL),
+                it -> {
+                    it.storage.held.put(ShardTestBench.KEY, NEWER);
+                    it.get(Consistency.ALL);
+                    it.respond(SECOND, null);
+                    it.respond(THIRD, null);
+                },
+                "plain write",
+                it -> it.put("value", Consistency.THREE),
+                "write",
+                it -> it.warmUp().put("value", Consistency.ALL),
                 "atomic operation",
-                        it -> {
-                            it.submit(new ClientRequest.AtomicUpdate(
-                                    1, 1, it.inFiveSeconds(), ShardTestBench.KEY, new AtomicOperation.Increment(1, 0)));
-                            it.respond(SECOND, null);
-                            it.rejectAsStale(THIRD, JOINT.epoch());
-                        });
+                it -> {
+                    it.submit(new ClientRequest.AtomicUpdate(
+                            1, 1, it.inFiveSeconds(), ShardTestBench.KEY, new AtomicOperation.Increment(1, 0)));
+                    it.respond(SECOND, null);
+                    it.rejectAsStale(THIRD, JOINT.epoch());
+                });
         requests.forEach((name, start) -> {
             for (int reads = 0; reads < 10; reads++) {
                 ShardTestBench behind = new ShardTestBench(BEFORE);

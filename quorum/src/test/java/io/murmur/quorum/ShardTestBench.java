@@ -31,6 +31,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.Trace;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -87,6 +88,13 @@ public class ShardTestBench {
 
         public boolean isSlow;
         public boolean isInMemory;
+
+        /** Whether {@link #highestVersion} has a result even for cells that are not in memory. */
+        public boolean hasVersions;
+
+        /** The synthetic bound that {@link #highestVersion} returns for cells that are not in memory, or null. */
+        public @Nullable Version versionBound;
+
         public boolean isLate;
         public boolean isFull;
         public int reads;
@@ -108,6 +116,15 @@ public class ShardTestBench {
         @Override
         public ReadOutcome.@Nullable Found readFromMemory(Key key) {
             return isInMemory ? new ReadOutcome.Found(held.get(key)) : null;
+        }
+
+        @Override
+        public @Nullable Version highestVersion(Key key) {
+            if (isInMemory || !hasVersions) {
+                return Storage.super.highestVersion(key);
+            }
+            Cell cell = held.get(key);
+            return cell == null ? Version.ZERO : Objects.requireNonNullElse(versionBound, cell.version());
         }
 
         @Override
@@ -323,6 +340,20 @@ public class ShardTestBench {
         shard.setRouter(new SingleShardRouter(shard, environment));
     }
 
+    /** Lets majority writes take the fast path in batches, as on a busy node: the promise bound covers the present. */
+    public ShardTestBench warmUp() {
+        Key other = Key.of("cache", "other");
+        long epoch = ring.ownershipEpoch(ring.partitionOf(other.slot()));
+        receive(
+                THIRD,
+                new PeerRequest.Prepare(
+                        1, epoch, inFiveSeconds(), other, version(clock.wallMillis() - 5, THIRD), null));
+        sent.clear();
+        storage.reads = 0;
+        storage.hasVersions = true;
+        return this;
+    }
+
     private void send(NodeId to, Message message) {
         if (message instanceof StoreWrites batch) {
             batches.add(new Sent(to, batch));
@@ -403,6 +434,27 @@ public class ShardTestBench {
                 ++lastRequestId, 1, inFiveSeconds(), KEY, TypedValue.string(bytes(value)), 0, level));
     }
 
+    /** Submits a put at QUORUM from a client that may retry it. */
+    public void putWithId(String value, IdempotencyKey origin) {
+        submit(new ClientRequest.Put(
+                ++lastRequestId,
+                1,
+                inFiveSeconds(),
+                KEY,
+                TypedValue.string(bytes(value)),
+                0,
+                Consistency.QUORUM,
+                false,
+                false,
+                origin));
+    }
+
+    /** Returns the value of the last proposal that was sent to node 2. */
+    public String proposedValue() {
+        return new String(
+                ((Cell.Live) lastTo(SECOND, PeerRequest.Accept.class).cell()).bytes(), StandardCharsets.UTF_8);
+    }
+
     public void putSloppy(String value, @Nullable Consistency level) {
         submit(new ClientRequest.Put(
                 ++lastRequestId,
@@ -453,10 +505,30 @@ public class ShardTestBench {
         return all.get(all.size() - 1);
     }
 
+    /** Acknowledges the last plain write or proposal that was sent to a node. */
     public void acknowledge(NodeId from) {
+        PeerRequest.Store request = lastTo(from, PeerRequest.Store.class);
         receive(
                 from,
-                new PeerReply.WriteReply(lastTo(from, PeerRequest.Write.class).id(), 1, null));
+                request instanceof PeerRequest.Accept
+                        ? new PeerReply.Accepted(request.id(), 1)
+                        : new PeerReply.WriteReply(request.id(), 1, null));
+    }
+
+    /** Lets replicas without a cell promise the ballot, if a write is in its prepare phase. */
+    public void promiseIfAsked(NodeId... replicas) {
+        for (NodeId replica : replicas) {
+            if (lastTo(replica, PeerRequest.class) instanceof PeerRequest.Prepare) {
+                respond(replica, null);
+            }
+        }
+    }
+
+    /** Rejects the ballot of the last request that was sent to a node. */
+    public void preempt(NodeId from, Version greater) {
+        receive(
+                from,
+                new PeerReply.BallotRejected(lastTo(from, PeerRequest.class).id(), 1, greater));
     }
 
     /** Acknowledges the last hint sent to a fallback node. */

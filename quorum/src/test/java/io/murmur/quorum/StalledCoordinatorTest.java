@@ -32,15 +32,16 @@ class StalledCoordinatorTest {
     private static final Failure NOT_DONE = Failure.Timeout.notStarted(2);
 
     private final ShardTestBench bench =
-            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(10)));
+            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(10))).warmUp();
     private final long arrivedNanos = bench.clock().monotonicNanos();
     private final long deadlineNanos = arrivedNanos + Duration.ofMinutes(1).toNanos();
 
     static Stream<LongFunction<ClientRequest>> writes() {
-        return Stream.of(
-                deadline -> new ClientRequest.Put(
-                        1, 1, deadline, ShardTestBench.KEY, TypedValue.string(new byte[1]), 0, Consistency.QUORUM),
-                deadline -> new ClientRequest.Delete(1, 1, deadline, ShardTestBench.KEY, Consistency.QUORUM));
+        return Stream.of(Consistency.TWO, Consistency.QUORUM)
+                .flatMap(level -> Stream.of(
+                        deadline -> new ClientRequest.Put(
+                                1, 1, deadline, ShardTestBench.KEY, TypedValue.string(new byte[1]), 0, level),
+                        deadline -> new ClientRequest.Delete(1, 1, deadline, ShardTestBench.KEY, level)));
     }
 
     @ParameterizedTest
@@ -52,7 +53,7 @@ class StalledCoordinatorTest {
         bench.advance(Duration.ZERO);
 
         assertThat(bench.result(ClientReply.Failed.class).failure()).isEqualTo(NOT_DONE);
-        assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.Write.class)).isEmpty();
+        assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.class)).isEmpty();
     }
 
     @ParameterizedTest
@@ -63,7 +64,7 @@ class StalledCoordinatorTest {
         bench.shard.coordinate(write.apply(deadlineNanos), arrivedNanos, Requester.UNKNOWN, bench.replies::add);
         bench.advance(Duration.ZERO);
 
-        assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.Write.class)).hasSize(1);
+        assertThat(bench.sentTo(ShardTestBench.SECOND, PeerRequest.Store.class)).hasSize(1);
     }
 
     @Test

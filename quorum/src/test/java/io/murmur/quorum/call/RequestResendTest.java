@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.PeerRequest.Write;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.Failure;
@@ -20,11 +21,11 @@ class RequestResendTest {
     private static final Duration PAST_RESEND_DELAY = Duration.ofMillis(1001);
 
     private final ShardTestBench bench =
-            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)));
+            new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20))).warmUp();
 
     @Test
     void resendsWriteWithSameVersion() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.sent.clear();
 
@@ -50,7 +51,7 @@ class RequestResendTest {
 
     @Test
     void writeSupersededAfterRestampWindowHasUnknownOutcome() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.advance(Duration.ofNanos(Requester.MIN_CLIENT_TIMEOUT_NANOS + 1));
         int sent = bench.sent.size();
 
@@ -59,5 +60,29 @@ class RequestResendTest {
 
         assertThat(bench.sent).as("no restamped write is sent").hasSize(sent);
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Failure.Effect.UNKNOWN);
+    }
+
+    @Test
+    void repeatsLostProposal() {
+        bench.put("value", Consistency.QUORUM);
+        bench.advance(PAST_RESEND_DELAY);
+
+        bench.respond(SECOND, null);
+        bench.acknowledge(SECOND);
+
+        assertThat(bench.result(ClientReply.Written.class).acknowledged()).isEqualTo(2);
+    }
+
+    @Test
+    void doesNotProposeWriteAgainAfterItsClientMayHaveGivenUp() {
+        bench.put("value", Consistency.QUORUM);
+        bench.advance(Duration.ofNanos(Requester.MIN_CLIENT_TIMEOUT_NANOS + 1));
+
+        bench.respond(SECOND, null);
+        assertThat(bench.replies).as("the first proposal can still take effect").isEmpty();
+        bench.acknowledge(SECOND);
+
+        assertThat(bench.storage.held.get(ShardTestBench.KEY)).isInstanceOf(Cell.Tombstone.class);
+        assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(Failure.Timeout.notStarted(2));
     }
 }

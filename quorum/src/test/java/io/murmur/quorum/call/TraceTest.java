@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests request traces and the slow request log. */
 class TraceTest {
@@ -34,7 +36,7 @@ class TraceTest {
     private static final Duration MILLI = Duration.ofMillis(1);
     private static final Failure FULL = new Failure.StorageFailed("disk full", Effect.UNKNOWN);
 
-    private final ShardTestBench bench = withThreshold(Duration.ofMillis(50));
+    private final ShardTestBench bench = withThreshold(Duration.ofMillis(50)).warmUp();
 
     private static ShardTestBench withThreshold(Duration threshold) {
         return new ShardTestBench(Layouts.ring(3), settings -> ShardTestBench.withSlowThreshold(settings, threshold));
@@ -63,7 +65,7 @@ class TraceTest {
 
     @Test
     void recordsAckTimeOfEachReplica() {
-        bench.putTraced("value", Consistency.QUORUM, false);
+        bench.putTraced("value", Consistency.TWO, false);
         bench.advance(MILLI.multipliedBy(3));
         bench.acknowledge(SECOND);
 
@@ -81,7 +83,7 @@ class TraceTest {
                         KEY,
                         bench.ring.partitionOf(KEY.slot()),
                         SELF,
-                        Consistency.QUORUM,
+                        Consistency.TWO,
                         WALL_MILLIS,
                         3000,
                         new RequestOutcome.Done(2),
@@ -163,7 +165,7 @@ class TraceTest {
 
     @Test
     void recordsReplicaTimeout() {
-        bench.putTraced("value", Consistency.ALL, false);
+        bench.putTraced("value", Consistency.THREE, false);
         bench.acknowledge(THIRD);
         bench.advance(Duration.ofSeconds(2));
 
@@ -187,10 +189,11 @@ class TraceTest {
         assertThat(formatSteps(bench.trace())).containsExactly("2 CELL, LEVEL 1, 0, AWAY", "3 CELL, LEVEL 1, 0, AWAY");
     }
 
-    @Test
-    void recordsStoredHint() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void recordsStoredHint(Consistency.Named level) {
         bench.dead.add(THIRD);
-        bench.putTraced("value", Consistency.QUORUM, false);
+        bench.putTraced("value", level, false);
         bench.acknowledge(SECOND);
 
         assertThat(formatSteps(bench.trace()))
@@ -198,11 +201,12 @@ class TraceTest {
                 .endsWith("1 HINT for 3, ABSENCE 1, 0 to 0, HELD");
     }
 
-    @Test
-    void recordsRejectedHint() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void recordsRejectedHint(Consistency.Named level) {
         bench.dead.add(THIRD);
         bench.hints.isFull = true;
-        bench.putTraced("value", Consistency.QUORUM, false);
+        bench.putTraced("value", level, false);
         bench.acknowledge(SECOND);
 
         assertThat(formatSteps(bench.trace())).endsWith("1 HINT for 3, ABSENCE 1, 0 to 0, NOT_KEPT");
@@ -222,7 +226,7 @@ class TraceTest {
 
     @Test
     void recordsBothAttemptsOfRestampedWrite() {
-        bench.putTraced("value", Consistency.QUORUM, false);
+        bench.putTraced("value", Consistency.TWO, false);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.supersede(THIRD, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.acknowledge(SECOND);
@@ -242,7 +246,7 @@ class TraceTest {
     @Test
     void duplicateReplyIsNotAttributedToPreviousAttempt() {
         bench.storage.isSlow = true;
-        bench.putTraced("value", Consistency.ALL, false);
+        bench.putTraced("value", Consistency.THREE, false);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.advance(MILLI.multipliedBy(100));
         Write second = bench.lastTo(THIRD, Write.class);
@@ -291,7 +295,7 @@ class TraceTest {
 
     @Test
     void slowLogIncludesLateAcks() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
         bench.advance(Duration.ofMillis(20));
@@ -305,9 +309,10 @@ class TraceTest {
         assertThat(bench.slowTrace().micros()).isEqualTo(60_000);
     }
 
-    @Test
-    void slowLogOmitsRequestBelowThreshold() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void slowLogOmitsRequestBelowThreshold(Consistency.Named level) {
+        bench.put("value", level);
         bench.advance(Duration.ofMillis(49));
         bench.acknowledge(SECOND);
 
@@ -323,11 +328,12 @@ class TraceTest {
         assertThat(all.slowTrace().startedAtMillis()).isEqualTo(WALL_MILLIS);
     }
 
-    @Test
-    void listsInFlightRequestsOldestFirst() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void listsInFlightRequestsOldestFirst(Consistency.Named level) {
         bench.get(Consistency.ALL);
         bench.advance(MILLI);
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         bench.advance(MILLI);
         bench.put("done", Consistency.ONE);
 
@@ -370,7 +376,7 @@ class TraceTest {
 
     @Test
     void previousAttemptIsNotMarkedTimedOut() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, SECOND));
         bench.advance(MILLI.multipliedBy(100));
         bench.acknowledge(SECOND);
@@ -403,7 +409,7 @@ class TraceTest {
 
     @Test
     void completedWriteRecordsTimeoutOfSlowReplica() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
 
@@ -412,7 +418,7 @@ class TraceTest {
 
     @Test
     void replicaHintedEarlyIsNotMarkedTimedOut() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.advance(Duration.ofMillis(60));
         bench.acknowledge(SECOND);
         bench.shard.hintLateReplicas();
@@ -444,5 +450,31 @@ class TraceTest {
         }
 
         assertThat(bench.slowTrace().key()).isEqualTo(keys.get(1));
+    }
+
+    @Test
+    void recordsAcceptTimeOfEachReplica() {
+        bench.putTraced("value", Consistency.QUORUM, false);
+        bench.advance(MILLI.multipliedBy(3));
+        bench.acknowledge(SECOND);
+
+        assertThat(formatSteps(bench.trace()))
+                .containsExactly(
+                        "2 ACCEPT, LEVEL 1, 0 to 3, HELD",
+                        "3 ACCEPT, LEVEL 1, 0, NONE",
+                        "1 ACCEPT, LEVEL 1, 0 to 3, HELD");
+    }
+
+    @Test
+    void slowLogRecordsBatchedProposalAndItsSilentReplica() {
+        bench.put("value", Consistency.QUORUM);
+        bench.advance(Duration.ofMillis(60));
+        bench.acknowledge(SECOND);
+
+        assertThat(slowAfterTheDeadline())
+                .startsWith(
+                        "2 ACCEPT, LEVEL 1, 0 to 60, HELD",
+                        "3 ACCEPT, LEVEL 1, 0, TIMEOUT",
+                        "1 ACCEPT, LEVEL 1, 0 to 60, HELD");
     }
 }

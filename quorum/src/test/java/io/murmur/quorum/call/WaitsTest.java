@@ -13,8 +13,10 @@ import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WritesStored;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.cluster.timing.WaitTotals;
@@ -33,12 +35,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plants each cause of slowness, and finds its time in the matching part of the request's times. */
 class WaitsTest {
 
-    private ShardTestBench bench = new ShardTestBench();
+    private ShardTestBench bench = new ShardTestBench().warmUp();
 
     private void advance(int millis) {
         bench.advance(Duration.ofMillis(millis));
@@ -67,7 +71,7 @@ class WaitsTest {
     @ValueSource(ints = {20, 120})
     void writeWaitsForLocalSyncAndThenForReplica(int diskMillis) {
         bench.storage.isSlow = true;
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         advance(diskMillis);
         bench.storage.catchUp();
         advance(10);
@@ -104,9 +108,10 @@ class WaitsTest {
         assertThat(parts(bench.timer())).isEqualTo("queue 0, conflict 0, disk 0, replica 7");
     }
 
-    @Test
-    void timeoutCountsForSilentReplicas() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void timeoutCountsForSilentReplicas(Consistency.Named level) {
+        bench.put("value", level);
         advance(5000);
 
         assertThat(parts(bench.timer())).isEqualTo("queue 0, conflict 0, disk 0, replica 1000");
@@ -128,7 +133,7 @@ class WaitsTest {
 
     @Test
     void restampedWriteCountsAsConflict() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         advance(3);
         bench.supersede(SECOND, version(WALL_MILLIS + 100, THIRD));
         bench.supersede(THIRD, version(WALL_MILLIS + 100, THIRD));
@@ -235,5 +240,20 @@ class WaitsTest {
         advance(1000);
 
         assertThat(parts(timer)).isEqualTo("queue 0, conflict 0, disk 40, replica 160");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 20", "10, 120", "120, 20"})
+    void proposalWaitsForReplicaAndThenForLocalSync(int replicaMillis, int diskMillis) {
+        bench.storage.isSlow = true;
+        bench.put("value", Consistency.QUORUM);
+        advance(replicaMillis);
+        bench.receive(
+                SECOND, new WritesStored(((StoreWrites) bench.batches.getFirst().message()).id(), 1, 1));
+        advance(diskMillis);
+        bench.storage.catchUp();
+
+        assertThat(parts(bench.timer()))
+                .isEqualTo("queue 0, conflict 0, disk " + diskMillis + ", replica " + replicaMillis);
     }
 }

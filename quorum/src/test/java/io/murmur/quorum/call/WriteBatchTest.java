@@ -32,6 +32,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests batched writes, on both the coordinator and the replica. */
 class WriteBatchTest {
@@ -39,7 +42,7 @@ class WriteBatchTest {
     private static final Duration UNTIL_DETACHED = Duration.ofNanos(WriteBatch.MAX_NANOS);
     private static final Duration PAST_ALL_DEADLINES = Duration.ofSeconds(6);
 
-    private ShardTestBench bench = new ShardTestBench();
+    private ShardTestBench bench = new ShardTestBench().warmUp();
 
     private static Key key(int number) {
         return Key.of("cache", "key-" + number);
@@ -82,11 +85,12 @@ class WriteBatchTest {
         assertThat(bench.calls.size()).isZero();
     }
 
-    @Test
-    void eachWriteCompletesAtItsOwnLevel() {
-        put(0, 1, Consistency.QUORUM);
-        put(1, 1, Consistency.ALL);
-        put(2, 1, Consistency.QUORUM);
+    @ParameterizedTest
+    @CsvSource({"TWO, THREE", "QUORUM, ALL", "QUORUM, THREE"})
+    void eachWriteCompletesAtItsOwnLevel(Consistency.Named majority, Consistency.Named all) {
+        put(0, 1, majority);
+        put(1, 1, all);
+        put(2, 1, majority);
         assertThat(bench.sent).isEmpty();
         bench.advance(Duration.ZERO);
         long id = batchesTo(SECOND).getFirst().id();
@@ -106,9 +110,10 @@ class WriteBatchTest {
         assertThat(bench.hints.requested).isEmpty();
     }
 
-    @Test
-    void ignoresUnsolicitedAcks() {
-        long id = write(1, Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void ignoresUnsolicitedAcks(Consistency.Named level) {
+        long id = write(1, level);
 
         stored(Layouts.node(9), id, 1);
         stored(SECOND, id, 0b10);
@@ -120,7 +125,7 @@ class WriteBatchTest {
     @Test
     void eachReplicaReceivesOnlyItsKeys() {
         bench = new ShardTestBench(Layouts.ring(6));
-        IntStream.range(0, 40).forEach(number -> put(number, 1, Consistency.ALL));
+        IntStream.range(0, 40).forEach(number -> put(number, 1, Consistency.THREE));
         bench.advance(Duration.ZERO);
 
         assertThat(bench.batches).hasSize(5);
@@ -135,10 +140,11 @@ class WriteBatchTest {
         assertThat(written()).hasSize(40);
     }
 
-    @Test
-    void limitsBatchByCountAndBytes() {
-        write(PeerCalls.MAX_PARTS + 1, Consistency.QUORUM);
-        IntStream.range(0, 7).forEach(number -> put(number, 8_000, Consistency.QUORUM));
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void limitsBatchByCountAndBytes(Consistency.Named level) {
+        write(PeerCalls.MAX_PARTS + 1, level);
+        IntStream.range(0, 7).forEach(number -> put(100 + number, 8_000, level));
         bench.advance(Duration.ZERO);
 
         assertThat(batchesTo(SECOND))
@@ -148,7 +154,7 @@ class WriteBatchTest {
 
     @Test
     void restampsSupersededWriteIndividually() {
-        long id = write(2, Consistency.ALL);
+        long id = write(2, Consistency.THREE);
         Version greater = version(WALL_MILLIS + 5, THIRD);
 
         stored(SECOND, id, 0b11);
@@ -165,9 +171,10 @@ class WriteBatchTest {
         assertNoPendingWork();
     }
 
-    @Test
-    void storesHintsOnlyForUnacknowledgedWrites() {
-        long id = write(3, Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesHintsOnlyForUnacknowledgedWrites(Consistency.Named level) {
+        long id = write(3, level);
         stored(SECOND, id, 0b111);
         stored(THIRD, id, 0b001);
         bench.advance(UNTIL_DETACHED);
@@ -179,19 +186,21 @@ class WriteBatchTest {
                 .containsExactly(tuple(THIRD, key(1)));
     }
 
-    @Test
-    void storesHintsForBatchedWritesAtShutdown() {
-        stored(SECOND, write(2, Consistency.QUORUM), 0b11);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesHintsForBatchedWritesAtShutdown(Consistency.Named level) {
+        stored(SECOND, write(2, level), 0b11);
 
         bench.shard.hintLateReplicas();
 
         assertThat(bench.hints.owners()).containsExactly(THIRD, THIRD);
     }
 
-    @Test
-    void storesNoHintForLocalReplica() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesNoHintForLocalReplica(Consistency.Named level) {
         bench.storage.isSlow = true;
-        long id = write(1, Consistency.QUORUM);
+        long id = write(1, level);
         stored(SECOND, id, 1);
         stored(THIRD, id, 1);
 
@@ -200,19 +209,24 @@ class WriteBatchTest {
         assertThat(bench.hints.requested).isEmpty();
     }
 
-    @Test
-    void writeKeepsVersionAcrossStall() {
-        put(0, 1, Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void writeKeepsVersionAcrossStall(Consistency.Named level) {
+        put(0, 1, level);
         bench.freeze(Duration.ofMillis(300));
         bench.advance(Duration.ZERO);
 
-        assertThat(bench.lastTo(SECOND, PeerRequest.Write.class).cell().version())
-                .isEqualTo(version(WALL_MILLIS, SELF));
+        assertThat(bench.lastTo(SECOND, PeerRequest.Store.class)
+                        .cell()
+                        .version()
+                        .wallMillis())
+                .isEqualTo(WALL_MILLIS);
     }
 
-    @Test
-    void batchRejectionAppliesToEachWrite() {
-        long id = write(2, Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void batchRejectionAppliesToEachWrite(Consistency.Named level) {
+        long id = write(2, level);
 
         bench.receive(THIRD, new PeerReply.Refused(id, 1, new Failure.Overloaded("the link")));
         stored(SECOND, id, 0b11);
@@ -224,7 +238,7 @@ class WriteBatchTest {
 
     @Test
     void slowWriteTraceIncludesBatchedSteps() {
-        long id = write(1, Consistency.ALL);
+        long id = write(1, Consistency.THREE);
         bench.advance(Duration.ofMillis(3));
         stored(SECOND, id, 1);
         // No timer runs before the reply.
@@ -237,9 +251,10 @@ class WriteBatchTest {
                 .containsExactlyInAnyOrder(tuple(SELF, 0), tuple(SECOND, 3_000), tuple(THIRD, 200_000));
     }
 
-    @Test
-    void doesNotSendWriteThatExpiredDuringStall() {
-        put(0, 1, Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void doesNotSendWriteThatExpiredDuringStall(Consistency.Named level) {
+        put(0, 1, level);
         bench.freeze(PAST_ALL_DEADLINES);
         bench.advance(Duration.ZERO);
 
@@ -253,9 +268,9 @@ class WriteBatchTest {
     void readFlushesBatchOnlyIfItContainsTheKey() {
         bench.storage.isInMemory = true;
         bench.storage.held.put(KEY, live(WALL_MILLIS, "held"));
-        put(0, 1, Consistency.QUORUM);
+        put(0, 1, Consistency.TWO);
         bench.get(Consistency.QUORUM);
-        put(1, 1, Consistency.QUORUM);
+        put(1, 1, Consistency.TWO);
         assertThat(bench.sent).isEmpty();
 
         bench.submit(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Consistency.ONE));
@@ -266,17 +281,88 @@ class WriteBatchTest {
                 .hasExactlyElementsOfTypes(CompareDigests.class, PeerRequest.Write.class, PeerRequest.Write.class);
     }
 
-    @Test
-    void unbatchedWriteDoesNotOvertakeBatch() {
-        put(0, 1, Consistency.QUORUM);
-        put(1, WriteBatcher.MAX_WRITE_BYTES, Consistency.QUORUM);
-        put(2, 1, Consistency.QUORUM);
-        put(3, 1, Consistency.SERIAL);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void unbatchedWriteDoesNotOvertakeBatch(Consistency.Named level) {
+        put(0, 1, level);
+        put(1, WriteBatcher.MAX_WRITE_BYTES, level);
+        put(2, 1, level);
+        put(3, WriteBatcher.MAX_WRITE_BYTES, Consistency.SERIAL);
 
         assertThat(bench.sentTo(SECOND, PeerRequest.class))
                 .extracting(PeerRequest::key)
                 .containsExactly(key(0), key(1), key(2), key(3));
         assertThat(batchesTo(SECOND)).hasSize(2);
+    }
+
+    // ---- proposals
+
+    @Test
+    void localReplicaStoresOnlyProposalsThatAPeerHasAccepted() {
+        long id = write(3, Consistency.QUORUM);
+        assertThat(bench.storage.writes).isZero();
+
+        stored(SECOND, id, 0b010);
+        stored(THIRD, id, 0b010);
+
+        assertThat(bench.storage.held).containsOnlyKeys(key(1));
+        assertThat(bench.storage.writes).isEqualTo(1);
+        assertThat(written()).containsExactly(1L);
+    }
+
+    @Test
+    void detachedProposalIsStoredLocallyOnceAndAfterAPeer() {
+        bench.storage.isSlow = true;
+        long id = write(2, Consistency.QUORUM);
+        stored(SECOND, id, 0b01);
+        bench.advance(UNTIL_DETACHED);
+        assertThat(bench.storage.writes).isEqualTo(1);
+
+        stored(SECOND, id, 0b11);
+        assertThat(written()).isEmpty();
+        bench.storage.catchUp();
+
+        assertThat(bench.storage.writes).isEqualTo(2);
+        assertThat(written()).containsExactly(0L, 1L);
+        assertNoPendingWork();
+    }
+
+    @Test
+    void rejectedProposalDoesNotDelayItsBatch() {
+        long id = write(2, Consistency.QUORUM);
+        bench.preempt(SECOND, version(WALL_MILLIS + 5, THIRD));
+        bench.preempt(THIRD, version(WALL_MILLIS + 5, THIRD));
+
+        stored(SECOND, id, 0b01);
+
+        assertThat(written()).containsExactly(0L);
+        assertThat(bench.storage.held).containsOnlyKeys(key(0));
+    }
+
+    @Test
+    void readAtOneWaitsForBatchedProposalOfItsKey() {
+        put(0, 1, Consistency.QUORUM);
+        bench.submit(new ClientRequest.Get(7, 1, bench.inFiveSeconds(), key(0), Consistency.ONE));
+        assertThat(bench.replies).isEmpty();
+
+        stored(SECOND, batchesTo(SECOND).getFirst().id(), 1);
+
+        assertThat(((ClientReply.Value) ((ClientReply.One) bench.replies.getLast()).result()).cell())
+                .isNotNull();
+    }
+
+    @Test
+    void soleReplicaCompletesProposalWhenItIsDurable() {
+        bench = new ShardTestBench(Layouts.ring(1)).warmUp();
+        bench.storage.isSlow = true;
+        bench.put("value", Consistency.QUORUM);
+        assertThat(bench.replies).isEmpty();
+
+        bench.storage.catchUp();
+
+        assertThat(written()).hasSize(1);
+        assertThat(bench.storage.reads).isZero();
+        assertNoPendingWork();
     }
 
     // ---- the replica's side

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.quorum.common.QuorumCounter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that atomic operations are linearizable under random schedules of messages, fsyncs and crashes. */
 class CasPropertyTest {
@@ -16,7 +18,10 @@ class CasPropertyTest {
     }
 
     private static RegisterWorkload run(long seed, double faultRate, double plainShare, boolean withCrashes) {
-        RegisterWorkload register = new RegisterWorkload(seed, faultRate, plainShare);
+        return run(seed, new RegisterWorkload(seed, faultRate, plainShare), withCrashes);
+    }
+
+    private static RegisterWorkload run(long seed, RegisterWorkload register, boolean withCrashes) {
         try {
             register.run(STEPS, withCrashes);
             register.check();
@@ -58,11 +63,22 @@ class CasPropertyTest {
     }
 
     @Test
+    void linearizableWithMajorityWrites() {
+        long writes = 0;
+        for (int seed = 0; seed < seeds(); seed++) {
+            writes += run(seed, 0.1, 0.3, seed % 2 == 0).sum(QuorumCounter.WRITES);
+        }
+        assertThat(writes).isPositive();
+    }
+
+    @Test
     void linearizableWithPlainWrites() {
         long restamps = 0;
         long unknown = 0;
         for (int seed = 0; seed < seeds(); seed++) {
-            RegisterWorkload register = run(seed, 0.1, 0.3, seed % 2 == 0);
+            RegisterWorkload register = new RegisterWorkload(seed, 0.1, 0.3);
+            register.hasPlainWrites = true;
+            run(seed, register, seed % 2 == 0);
             restamps += register.sum(QuorumCounter.RESTAMPS);
             unknown += register.sum(QuorumCounter.CHANGES_UNKNOWN);
         }
@@ -74,19 +90,16 @@ class CasPropertyTest {
      * Runs without crashes: a restarted replica forgets which cells are unsettled, and only SERIAL reads allow for
      * that.
      */
-    @Test
-    void linearizableWithQuorumReads() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void linearizableWithQuorumReads(boolean hasPlainWrites) {
         long shared = 0;
         long repairs = 0;
         for (int seed = 0; seed < 2 * seeds(); seed++) {
             RegisterWorkload register = new RegisterWorkload(seed, seed % 3 * 0.1, seed % 4 * 0.2);
             register.isBursty = true;
-            try {
-                register.run(STEPS, false);
-                register.check();
-            } catch (AssertionError e) {
-                throw new AssertionError("seed " + seed, e);
-            }
+            register.hasPlainWrites = hasPlainWrites;
+            run(seed, register, false);
             shared += register.sum(QuorumCounter.REPAIRS_SHARED);
             repairs += register.sum(QuorumCounter.REPAIRS);
         }

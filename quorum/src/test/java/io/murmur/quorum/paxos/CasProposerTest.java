@@ -379,7 +379,7 @@ class CasProposerTest {
         accepts(SECOND);
         int accepts = bench.sentTo(SECOND, Accept.class).size();
 
-        bench.put("x", Consistency.QUORUM);
+        bench.put("x", Consistency.TWO);
         append("c");
 
         assertThat(bench.sentTo(SECOND, Accept.class)).hasSize(accepts);
@@ -695,7 +695,16 @@ class CasProposerTest {
         bench.receive(
                 replica,
                 new PeerReply.Promised(
-                        prepare(replica).id(), 1, PLAIN, true, List.of(), List.of(), List.of(), history));
+                        prepare(replica).id(),
+                        1,
+                        PLAIN,
+                        true,
+                        List.of(),
+                        List.of(),
+                        prepare(replica).operations().stream()
+                                .map(IdempotencyKey::version)
+                                .toList(),
+                        history));
     }
 
     @Test
@@ -916,8 +925,9 @@ class CasProposerTest {
     void serialDeleteOfAbsentKeySucceeds() {
         bench.submit(new ClientRequest.Delete(7, 1, bench.inFiveSeconds(), KEY, Consistency.SERIAL));
         promise(SECOND, null);
+        accepts(SECOND);
 
         assertThat(bench.result(Written.class).required()).isEqualTo(2);
-        assertThat(bench.storage.held).isEmpty();
+        assertThat(bench.storage.held.get(KEY)).isInstanceOf(Cell.Tombstone.class);
     }
 }

@@ -13,6 +13,7 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
@@ -375,7 +376,7 @@ class ClientOperationTest {
             accept(three);
         }
         assertThat(three.lastTo(SECOND, PeerRequest.Accept.class).next()).isNotNull();
-        three.put("7", null);
+        three.put("7", Consistency.TWO);
         three.acknowledge(SECOND);
 
         increment(three);

@@ -45,11 +45,9 @@ class FastPathTest {
 
     /** Returns a node whose durable promise bound covers the current time. */
     private static ShardTestBench warmBench(Ring ring) {
-        ShardTestBench warm = new ShardTestBench(ring);
+        ShardTestBench warm = new ShardTestBench(ring).warmUp();
         warm.storage.isInMemory = true;
         warm.storage.held.put(KEY, LOCAL);
-        warm.receive(THIRD, new Prepare(1, 1, warm.inFiveSeconds(), Key.of("cache", "other"), NEWER, null));
-        warm.sent.clear();
         return warm;
     }
 
@@ -59,6 +57,7 @@ class FastPathTest {
                 bench.inFiveSeconds(),
                 (current, now) -> new UpdateFunction.Update.Put<>(TypedValue.string(bytes("new")), Cell.NEVER, ""),
                 outcomes::add);
+        bench.advance(Duration.ZERO);
     }
 
     private void read() {
@@ -150,9 +149,15 @@ class FastPathTest {
     }
 
     @Test
-    void preparesIfThePromiseWouldNotBeDurable() {
+    void preparesIfThePromiseDoesNotBecomeDurable() {
         bench.advance(Duration.ofSeconds(1));
+        bench.storage.isSlow = true;
         write();
+        assertThat(bench.sent).isEmpty();
+
+        bench.advance(Duration.ofMillis(40));
+        bench.storage.catchUp();
+
         assertPreparing();
     }
 
@@ -195,6 +200,7 @@ class FastPathTest {
         for (int step = 0; step < 4; step++) {
             if (step % 2 == 0) {
                 bench.shard.update(KEY, bench.inFiveSeconds(), announcing, outcomes::add);
+                bench.advance(Duration.ZERO);
             } else {
                 write();
             }

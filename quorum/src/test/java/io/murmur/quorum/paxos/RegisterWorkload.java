@@ -87,6 +87,9 @@ final class RegisterWorkload extends FaultyNodes {
     /** Whether to add QUORUM reads, and bursts of concurrent operations on one node. */
     boolean isBursty;
 
+    /** Whether puts are plain writes at TWO, which take effect twice if they are restamped. Otherwise they use QUORUM. */
+    boolean hasPlainWrites;
+
     private final double plainShare;
     private long logicalTime;
     private int pending;
@@ -142,7 +145,7 @@ final class RegisterWorkload extends FaultyNodes {
                     ShardTestBench.KEY,
                     TypedValue.string(ShardTestBench.bytes(call.word)),
                     0,
-                    Consistency.QUORUM);
+                    hasPlainWrites ? Consistency.TWO : Consistency.QUORUM);
             node.shard.coordinate(put, reply -> {
                 ClientReply.Result result = ((ClientReply.One) reply).result();
                 if (result instanceof ClientReply.Written written) {
@@ -207,9 +210,13 @@ final class RegisterWorkload extends FaultyNodes {
     /** Checks that the successful operations are linearizable, by both their observed values and their versions. */
     void check() {
         List<Call> done = calls.stream().filter(Call::isDone).toList();
-        assertThat(done.stream().filter(call -> !call.isPlain && !call.isRead()).map(call -> call.seen))
-                .as("the values that appends have extended")
-                .doesNotHaveDuplicates();
+        if (!hasPlainWrites) {
+            assertThat(done.stream()
+                            .filter(call -> !call.isPlain && !call.isRead())
+                            .map(call -> call.seen))
+                    .as("the values that appends have extended")
+                    .doesNotHaveDuplicates();
+        }
         for (Call one : done) {
             one.valueAfter().stream()
                     .map(this::byWord)
@@ -256,11 +263,14 @@ final class RegisterWorkload extends FaultyNodes {
         boolean extendsEarlier =
                 seen.size() >= before.size() && seen.subList(0, before.size()).equals(before);
         if (!extendsEarlier) {
-            // The value must then derive from a plain write that took effect after the earlier operation, and only
-            // then.
+            // The value must then derive from a put that took effect after the earlier operation.
             assertThat(seen).as(both).isNotEmpty();
             Call base = byWord(seen.get(0));
             assertThat(base.isPlain).as(both).isTrue();
+            if (hasPlainWrites) {
+                assertThat(base.ended).as(both).isGreaterThan(earlier.started);
+                return;
+            }
             assertThat(before).as(both).doesNotContain(base.word);
             assertThat(base.firstSeen).as(both).isGreaterThan(earlier.started);
         }

@@ -14,26 +14,30 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the grace period of requests that find too few live replicas. */
 class OutageTrackerTest {
 
-    private final ShardTestBench bench = new ShardTestBench();
+    private final ShardTestBench bench = new ShardTestBench().warmUp();
 
     @BeforeEach
     void markPeersDown() {
         bench.dead.addAll(List.of(SECOND, THIRD));
     }
 
-    @Test
-    void writeProceedsWhenReplicaRecoversQuickly() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void writeProceedsWhenReplicaRecoversQuickly(Consistency.Named level) {
+        bench.put("value", level);
         bench.advance(Duration.ofMillis(300));
         assertThat(bench.replies).isEmpty();
         assertThat(bench.sent).isEmpty();
 
         bench.dead.remove(SECOND);
         bench.advance(Duration.ofMillis(10));
+        bench.promiseIfAsked(SECOND);
         bench.acknowledge(SECOND);
 
         assertThat(bench.result(ClientReply.Written.class).acknowledged()).isEqualTo(2);
@@ -66,43 +70,46 @@ class OutageTrackerTest {
         assertThat(bench.sentTo(SECOND, PeerRequest.Prepare.class)).hasSize(1);
     }
 
-    @Test
-    void failsFastAfterGracePeriod() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void failsFastAfterGracePeriod(Consistency.Named level) {
+        bench.put("value", level);
         bench.advancePastGracePeriod();
         bench.failure(Failure.Unavailable.class);
 
         bench.replies.clear();
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
 
         bench.failure(Failure.Unavailable.class);
         assertThat(bench.pendingTimers()).isZero();
     }
 
     /** After a full network partition heals, clients may reach the node slightly before its peers do. */
-    @Test
-    void gracePeriodRestartsAfterIdleTime() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void gracePeriodRestartsAfterIdleTime(Consistency.Named level) {
+        bench.put("value", level);
         bench.advancePastGracePeriod();
         bench.replies.clear();
         bench.advance(Duration.ofSeconds(2));
 
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
 
         assertThat(bench.replies).isEmpty();
     }
 
-    @Test
-    void gracePeriodRestartsAfterRecovery() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void gracePeriodRestartsAfterRecovery(Consistency.Named level) {
+        bench.put("value", level);
         bench.advancePastGracePeriod();
         bench.dead.clear();
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         bench.acknowledge(SECOND);
         bench.replies.clear();
 
         bench.dead.addAll(List.of(SECOND, THIRD));
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
 
         assertThat(bench.replies).isEmpty();
     }

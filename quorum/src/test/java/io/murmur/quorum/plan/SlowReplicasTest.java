@@ -8,31 +8,34 @@ import io.murmur.model.Consistency;
 import io.murmur.protocol.ClientReply;
 import io.murmur.quorum.ShardTestBench;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests requests whose replicas the failure detector has given up, although their connections work. */
 class SlowReplicasTest {
 
-    private final ShardTestBench bench = new ShardTestBench();
+    private final ShardTestBench bench = new ShardTestBench().warmUp();
 
-    @Test
-    void usesReachableReplicasIfTheQuorumNeedsThem() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void usesReachableReplicasIfTheQuorumNeedsThem(Consistency.Named level) {
         bench.dead.addAll(List.of(SECOND, THIRD));
         bench.reachable.add(THIRD);
 
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         bench.acknowledge(THIRD);
 
         assertThat(bench.result()).isInstanceOf(ClientReply.Written.class);
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsOnly(THIRD);
     }
 
-    @Test
-    void skipsReachableReplicaIfOthersSuffice() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void skipsReachableReplicaIfOthersSuffice(Consistency.Named level) {
         bench.dead.add(THIRD);
         bench.reachable.add(THIRD);
 
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
 
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsOnly(SECOND);
     }

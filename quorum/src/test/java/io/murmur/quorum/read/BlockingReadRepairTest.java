@@ -240,9 +240,23 @@ class BlockingReadRepairTest {
     }
 
     @Test
-    void failedRepairReportsNoEffect() {
+    void readAtAllReportsNoEffectIfPaxosFailsLikeItsRepair() {
+        Failure full = new Failure.StorageFailed("disk full", Effect.UNKNOWN);
         bench.storage.held.put(KEY, NEWER);
         bench.get(Consistency.ALL);
+        bench.respond(SECOND, NEWER);
+        bench.respond(THIRD, OLDER);
+        bench.reject(THIRD, full);
+
+        bench.reject(THIRD, bench.lastTo(THIRD, PeerRequest.Prepare.class), full);
+
+        assertThat(bench.failure(Failure.StorageFailed.class).effect()).isEqualTo(Effect.NONE);
+    }
+
+    @Test
+    void failedRepairReportsNoEffect() {
+        bench.storage.held.put(KEY, NEWER);
+        bench.get(Consistency.THREE);
         bench.respond(SECOND, NEWER);
         bench.respond(THIRD, OLDER);
 

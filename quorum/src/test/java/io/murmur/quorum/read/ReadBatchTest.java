@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests batched QUORUM reads of in-memory cells, on both the coordinator and the peer replica. */
 class ReadBatchTest {
@@ -185,13 +187,16 @@ class ReadBatchTest {
         assertThat(bench.shard.pendingCalls()).isZero();
     }
 
-    @Test
-    void writeDoesNotOvertakeEarlierReads() {
-        bench.get(Consistency.QUORUM);
-        bench.put("later", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void writeDoesNotOvertakeEarlierReads(Consistency.Named level) {
+        bench.warmUp().get(Consistency.QUORUM);
+        bench.put("later", level);
 
         assertThat(bench.sentTo(SECOND, Object.class))
-                .hasExactlyElementsOfTypes(CompareDigests.class, PeerRequest.Write.class);
+                .satisfiesExactly(
+                        first -> assertThat(first).isInstanceOf(CompareDigests.class),
+                        second -> assertThat(second).isInstanceOf(PeerRequest.Store.class));
     }
 
     @Test

@@ -162,7 +162,8 @@ class AcceptorTest {
     }
 
     @Test
-    void alwaysRejectsConditionalAcceptThatRepeatsAnOperation() {
+    void alwaysRejectsConditionalAcceptThatRepeatsAnOperationUnderClusterVersion5() {
+        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
         PeerReply.AppliedOperation operation = new PeerReply.AppliedOperation(EARLIER, true, null);
         bench.receive(SECOND, conditional(BALLOT, cell(EARLIER), operation));
         PeerRequest.Accept repeated = conditional(LATER, cell(BALLOT), operation);

@@ -25,6 +25,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Changed;
 import io.murmur.protocol.ClientReply.Written;
@@ -558,6 +559,7 @@ class IdempotentRetryTest {
                         List.of(operationId),
                         History.NONE));
 
+        promiseWithoutRecords(plain, operationId, History.NONE);
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
 
@@ -631,6 +633,7 @@ class IdempotentRetryTest {
         bench.receive(
                 SECOND,
                 new Promised(second.id(), 1, plain, true, List.of(), List.of(), List.of(operationId), History.NONE));
+        promiseWithoutRecords(plain, operationId, History.NONE);
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
 
@@ -731,7 +734,18 @@ class IdempotentRetryTest {
         bench.receive(
                 SECOND, new Promised(id, 1, cell(put), true, List.of(), List.of(), List.of(operationId), history));
 
+        promiseWithoutRecords(cell(put), operationId, history);
         assertThat(bench.failure(Failure.Timeout.class).message()).contains("could not determine whether");
+    }
+
+    /** Replies to the prepare request that asks for the peers' records after an inconclusive search. */
+    private void promiseWithoutRecords(Cell held, Version operationId, History history) {
+        Prepare prepare = bench.lastTo(SECOND, Prepare.class);
+        assertThat(prepare.since()).isNotNull();
+        Promised promise =
+                new Promised(prepare.id(), 1, held, true, List.of(), List.of(), List.of(operationId), history);
+        bench.receive(SECOND, promise);
+        bench.receive(THIRD, promise);
     }
 
     private Version notAppliedBelow(Version operationId) {
@@ -777,7 +791,8 @@ class IdempotentRetryTest {
     }
 
     @Test
-    void rejectsDuplicateOperationUnderPreparedBallot() {
+    void rejectsDuplicateOperationUnderPreparedBallotUnderClusterVersion5() {
+        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
         Version operationId = version(NOW, SECOND);
         Version first = version(NOW + 1, SECOND);
         Version ahead = version(NOW + 2, SECOND);

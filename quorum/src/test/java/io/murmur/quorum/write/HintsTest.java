@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
@@ -21,6 +22,8 @@ import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests when a write stores hints, and when a hint counts as an acknowledgement. */
 class HintsTest {
@@ -28,12 +31,13 @@ class HintsTest {
     private static final Failure DISK_FULL = new Failure.StorageFailed("disk full", Failure.Effect.NONE);
     private static final Failure OVERLOADED = new Failure.Overloaded("there");
 
-    private final ShardTestBench bench = new ShardTestBench();
+    private final ShardTestBench bench = new ShardTestBench().warmUp();
 
-    @Test
-    void storesHintForDeadReplica() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesHintForDeadReplica(Consistency.Named level) {
         bench.dead.add(THIRD);
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         assertThat(bench.hints.requested).as("before it is done").isEmpty();
 
         bench.acknowledge(SECOND);
@@ -43,13 +47,15 @@ class HintsTest {
         assertThat(bench.hints.owners()).containsExactly(THIRD);
         ShardTestBench.Hinted hinted = bench.hints.requested.get(0);
         assertThat(hinted.key()).isEqualTo(KEY);
-        assertThat(hinted.cell()).isEqualTo(bench.lastTo(SECOND, Write.class).cell());
+        assertThat(hinted.cell())
+                .isEqualTo(bench.lastTo(SECOND, PeerRequest.Store.class).cell());
         assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_STORED)).isEqualTo(1);
     }
 
-    @Test
-    void storesNoHintWhenAllReplicasAcknowledge() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesNoHintWhenAllReplicasAcknowledge(Consistency.Named level) {
+        bench.put("value", level);
         bench.acknowledge(SECOND);
 
         bench.advance(Duration.ofMillis(900));
@@ -61,9 +67,10 @@ class HintsTest {
         assertThat(bench.pendingTimers()).isZero();
     }
 
-    @Test
-    void storesHintForSlowReplicaAtDeadline() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesHintForSlowReplicaAtDeadline(Consistency.Named level) {
+        bench.put("value", level);
         bench.acknowledge(SECOND);
 
         bench.advance(Duration.ofMillis(999));
@@ -78,10 +85,11 @@ class HintsTest {
         assertThat(bench.pendingTimers()).isZero();
     }
 
-    @Test
-    void storesOutstandingHintsAtShutdown() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesOutstandingHintsAtShutdown(Consistency.Named level) {
         for (int i = 0; i < 3; i++) {
-            bench.put("value " + i, Consistency.QUORUM);
+            bench.put("value " + i, level);
             bench.acknowledge(SECOND);
         }
         bench.acknowledge(THIRD);
@@ -95,10 +103,11 @@ class HintsTest {
         assertThat(bench.hints.requested).as("once").hasSize(2);
     }
 
-    @Test
-    void lateAcknowledgementsShareOneTimer() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void lateAcknowledgementsShareOneTimer(Consistency.Named level) {
         for (int i = 0; i < 10; i++) {
-            bench.put("value " + i, Consistency.QUORUM);
+            bench.put("value " + i, level);
             bench.acknowledge(SECOND);
             bench.advance(Duration.ofMillis(50));
         }
@@ -114,9 +123,10 @@ class HintsTest {
         assertThat(bench.pendingTimers()).isZero();
     }
 
-    @Test
-    void storesHintImmediatelyOnLateRejection() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesHintImmediatelyOnLateRejection(Consistency.Named level) {
+        bench.put("value", level);
         bench.acknowledge(SECOND);
 
         bench.reject(THIRD, OVERLOADED);
@@ -124,9 +134,10 @@ class HintsTest {
         assertThat(bench.hints.owners()).containsExactly(THIRD);
     }
 
-    @Test
-    void storesHintForEarlyRejectionOnCompletion() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesHintForEarlyRejectionOnCompletion(Consistency.Named level) {
+        bench.put("value", level);
         bench.reject(THIRD, new Failure.StorageFailed("full", Effect.UNKNOWN));
         assertThat(bench.hints.requested).isEmpty();
 
@@ -137,7 +148,7 @@ class HintsTest {
 
     @Test
     void storesNoHintForReplicaWithNewerCell() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.acknowledge(THIRD);
 
@@ -147,9 +158,10 @@ class HintsTest {
         assertThat(bench.hints.requested).isEmpty();
     }
 
-    @Test
-    void storesNoHintAfterClockDriftRejection() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesNoHintAfterClockDriftRejection(Consistency.Named level) {
+        bench.put("value", level);
         bench.reject(THIRD, new Failure.ClockDrift(7, Effect.NONE));
         bench.acknowledge(SECOND);
 
@@ -158,12 +170,13 @@ class HintsTest {
         assertThat(bench.hints.requested).isEmpty();
     }
 
-    @Test
-    void unsentWriteStoresNoHint() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void unsentWriteStoresNoHint(Consistency.Named level) {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         bench.advancePastGracePeriod();
 
         bench.failure(Failure.Unavailable.class);
@@ -175,7 +188,7 @@ class HintsTest {
     void timedOutWriteStoresHints() {
         bench.storage.isSlow = true;
         bench.dead.add(THIRD);
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
 
         bench.advance(Duration.ofSeconds(1));
 
@@ -188,7 +201,7 @@ class HintsTest {
 
     @Test
     void failedWriteStillAwaitsLateAcks() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
         bench.reject(SECOND, DISK_FULL);
         bench.failure(Failure.StorageFailed.class);
         assertThat(bench.hints.owners()).containsExactly(SECOND);
@@ -202,7 +215,7 @@ class HintsTest {
     @Test
     void hintsOnlyCellOfLastRound() {
         bench.dead.add(THIRD);
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.acknowledge(SECOND);
@@ -219,7 +232,7 @@ class HintsTest {
 
     @Test
     void ackOfPreviousRoundDoesNotPreventHint() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         long firstRound = bench.lastTo(THIRD, Write.class).id();
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
         bench.advance(Duration.ofMillis(40));
@@ -233,11 +246,14 @@ class HintsTest {
                 .isEqualTo(bench.result(Written.class).version());
     }
 
-    @Test
-    void reroutedWriteHintsNewReplicas() {
-        ShardTestBench wide = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
-        wide.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void reroutedWriteHintsNewReplicas(Consistency.Named level) {
+        ShardTestBench wide =
+                new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3))).warmUp();
+        wide.put("value", level);
         wide.adopt(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
+        wide.promiseIfAsked(SECOND);
         wide.acknowledge(SECOND);
 
         wide.advance(Duration.ofSeconds(2));
@@ -245,10 +261,12 @@ class HintsTest {
         assertThat(wide.hints.owners()).containsExactly(Layouts.node(4));
     }
 
-    @Test
-    void ringChangeAfterCompletionKeepsHintTarget() {
-        ShardTestBench wide = new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3)));
-        wide.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void ringChangeAfterCompletionKeepsHintTarget(Consistency.Named level) {
+        ShardTestBench wide =
+                new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3))).warmUp();
+        wide.put("value", level);
         wide.acknowledge(SECOND);
         wide.adopt(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
 
@@ -257,12 +275,14 @@ class HintsTest {
         assertThat(wide.hints.owners()).containsExactly(THIRD);
     }
 
-    @Test
-    void storesHintsEarlyWhenTooManyAcksAreOutstanding() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void storesHintsEarlyWhenTooManyAcksAreOutstanding(Consistency.Named level) {
         ShardTestBench narrow = new ShardTestBench(
-                Layouts.ring(3), s -> ShardTestBench.withBounds(s, s.limits(), 2, s.maxReplyBytes()));
+                        Layouts.ring(3), s -> ShardTestBench.withBounds(s, s.limits(), 2, s.maxReplyBytes()))
+                .warmUp();
         for (int i = 0; i < 3; i++) {
-            narrow.put("value " + i, Consistency.QUORUM);
+            narrow.put("value " + i, level);
             narrow.acknowledge(SECOND);
         }
 
@@ -273,7 +293,7 @@ class HintsTest {
     @Test
     void strictLevelsDoNotCountHints() {
         bench.dead.add(THIRD);
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.reject(SECOND, DISK_FULL);
 
         bench.failure(Failure.StorageFailed.class);
@@ -290,6 +310,19 @@ class HintsTest {
         assertThat(bench.hints.owners()).containsExactly(THIRD);
         assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_REJECTED)).isEqualTo(1);
         assertThat(bench.shard.statistics().get(QuorumCounter.HINTS_STORED)).isZero();
+    }
+
+    /** A hint would deliver the cell without its condition. */
+    @Test
+    void failedProposalStoresNoHint() {
+        bench.dead.add(THIRD);
+        bench.put("value", Consistency.QUORUM);
+
+        bench.reject(SECOND, DISK_FULL);
+        bench.advance(Duration.ofSeconds(2));
+
+        bench.failure(Failure.StorageFailed.class);
+        assertThat(bench.hints.requested).isEmpty();
     }
 
     // Level ANY.

@@ -25,6 +25,8 @@ import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests sloppy quorums, in which fallback nodes count towards the level (Dynamo section 4.6). */
 class SloppyQuorumTest {
@@ -100,11 +102,12 @@ class SloppyQuorumTest {
         assertThat(bench.hints.owners()).containsExactly(SECOND);
     }
 
-    @Test
-    void strictWriteUsesNoFallback() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void strictWriteUsesNoFallback(Consistency.Named level) {
         bench.dead.add(THIRD);
 
-        bench.put("value", Consistency.QUORUM);
+        bench.warmUp().put("value", level);
         bench.acknowledge(SECOND);
 
         assertThat(bench.sentTo(FOURTH, Hint.class)).isEmpty();

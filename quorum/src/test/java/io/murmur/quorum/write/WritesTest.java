@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.PeerRequest.Write;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -26,20 +27,24 @@ import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the coordinator's side of writes. */
 class WritesTest {
 
-    private final ShardTestBench bench = new ShardTestBench();
+    private final ShardTestBench bench = new ShardTestBench().warmUp();
 
-    @Test
-    void sendsToAllReplicasAndCompletesAtQuorum() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void sendsToAllReplicasAndCompletesAtQuorum(Consistency.Named level) {
         bench.storage.isSlow = true;
 
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
 
-        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
-        assertThat(bench.sentTo(THIRD, Write.class)).isEqualTo(bench.sentTo(SECOND, Write.class));
+        assertThat(bench.sentTo(SECOND, PeerRequest.Store.class)).hasSize(1);
+        assertThat(bench.sentTo(THIRD, PeerRequest.Store.class))
+                .isEqualTo(bench.sentTo(SECOND, PeerRequest.Store.class));
         bench.acknowledge(THIRD);
         assertThat(bench.replies)
                 .as("one of two, and the local write is not durable")
@@ -49,13 +54,14 @@ class WritesTest {
         assertThat(written.acknowledged()).isEqualTo(2);
         assertThat(written.required()).isEqualTo(2);
         assertThat(written.version())
-                .isEqualTo(bench.lastTo(SECOND, Write.class).cell().version());
+                .isEqualTo(bench.lastTo(SECOND, PeerRequest.Store.class).cell().version());
         assertThat(bench.shard.pendingCalls()).isZero();
     }
 
-    @Test
-    void levelAllNeedsEveryReplica() {
-        bench.put("value", Consistency.ALL);
+    @ParameterizedTest
+    @EnumSource(names = {"THREE", "ALL"})
+    void levelAllNeedsEveryReplica(Consistency.Named level) {
+        bench.put("value", level);
         bench.acknowledge(SECOND);
         assertThat(bench.replies).isEmpty();
 
@@ -64,10 +70,11 @@ class WritesTest {
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(3);
     }
 
-    @Test
-    void duplicateAckCountsOnce() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void duplicateAckCountsOnce(Consistency.Named level) {
         bench.storage.isSlow = true;
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
 
         bench.acknowledge(SECOND);
         bench.acknowledge(SECOND);
@@ -90,9 +97,10 @@ class WritesTest {
         assertThat(id & 0xFF).as("so that replies find the shard").isEqualTo(ShardTestBench.SHARD);
     }
 
-    @Test
-    void lateAckDoesNotCompleteWriteTwice() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void lateAckDoesNotCompleteWriteTwice(Consistency.Named level) {
+        bench.put("value", level);
         bench.acknowledge(SECOND);
 
         bench.acknowledge(THIRD);
@@ -101,12 +109,13 @@ class WritesTest {
         assertThat(bench.replies).hasSize(1);
     }
 
-    @Test
-    void unavailableWithTooFewLiveReplicas() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void unavailableWithTooFewLiveReplicas(Consistency.Named level) {
         bench.dead.add(SECOND);
         bench.dead.add(THIRD);
 
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         bench.advancePastGracePeriod();
 
         Failure.Unavailable failure = bench.failure(Failure.Unavailable.class);
@@ -116,9 +125,10 @@ class WritesTest {
         assertThat(bench.storage.writes).isZero();
     }
 
-    @Test
-    void timesOutWithUnknownEffect() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void timesOutWithUnknownEffect(Consistency.Named level) {
+        bench.put("value", level);
         bench.advance(Duration.ofMillis(999));
         assertThat(bench.replies).isEmpty();
 
@@ -127,16 +137,11 @@ class WritesTest {
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(new Failure.Timeout(1, 2, Effect.UNKNOWN));
     }
 
-    @Test
-    void honoursCallerDeadline() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void honoursCallerDeadline(Consistency.Named level) {
         bench.submit(new ClientRequest.Put(
-                1,
-                1,
-                bench.inFiveSeconds() - 4_900_000_000L,
-                KEY,
-                TypedValue.string(new byte[1]),
-                0,
-                Consistency.QUORUM));
+                1, 1, bench.inFiveSeconds() - 4_900_000_000L, KEY, TypedValue.string(new byte[1]), 0, level));
 
         bench.advance(Duration.ofMillis(100));
 
@@ -147,7 +152,7 @@ class WritesTest {
     @Test
     void doesNotRestampAfterStall() {
         bench.storage.isSlow = true;
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.freeze(Duration.ofSeconds(15));
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 1, THIRD));
@@ -159,16 +164,11 @@ class WritesTest {
         assertThat(bench.replies).hasSize(1);
     }
 
-    @Test
-    void expiredWriteSendsNothing() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void expiredWriteSendsNothing(Consistency.Named level) {
         bench.submit(new ClientRequest.Put(
-                1,
-                1,
-                bench.inFiveSeconds() - 5_000_000_000L,
-                KEY,
-                TypedValue.string(new byte[1]),
-                0,
-                Consistency.QUORUM));
+                1, 1, bench.inFiveSeconds() - 5_000_000_000L, KEY, TypedValue.string(new byte[1]), 0, level));
 
         assertThat(bench.failure(Failure.Timeout.class)).isEqualTo(Failure.Timeout.notStarted(2));
         assertThat(bench.sent).isEmpty();
@@ -180,7 +180,7 @@ class WritesTest {
     void restampsSupersededWriteAndCountsOnlyLastRound() {
         Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
         bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         long firstRound = bench.lastTo(SECOND, Write.class).id();
 
         bench.supersede(SECOND, greater);
@@ -233,7 +233,7 @@ class WritesTest {
 
     @Test
     void otherReplicasCanCompletePartlySupersededWrite() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
@@ -244,7 +244,7 @@ class WritesTest {
 
     @Test
     void restampsPartlySupersededWriteAfterShortDelay() {
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
 
         bench.advance(Duration.ofMillis(40));
@@ -254,7 +254,7 @@ class WritesTest {
 
     @Test
     void failsWithClockDriftWhenNewerVersionIsTooFarAhead() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 501, SECOND));
 
@@ -263,14 +263,15 @@ class WritesTest {
         assertThat(bench.storage.writes).isEqualTo(1);
     }
 
-    @Test
-    void reportsStorageFailureImmediately() {
-        bench.put("value", Consistency.ALL);
+    @ParameterizedTest
+    @EnumSource(names = {"THREE", "ALL"})
+    void reportsStorageFailureImmediately(Consistency.Named level) {
+        bench.put("value", level);
 
         bench.receive(
                 SECOND,
                 new PeerReply.Refused(
-                        bench.lastTo(SECOND, Write.class).id(),
+                        bench.lastTo(SECOND, PeerRequest.Store.class).id(),
                         1,
                         new Failure.StorageFailed("disk full", Effect.NONE)));
 
@@ -278,10 +279,11 @@ class WritesTest {
                 .isEqualTo(new Failure.StorageFailed("disk full", Effect.UNKNOWN));
     }
 
-    @Test
-    void localStorageFailureCountsAsOneFailedReplica() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void localStorageFailureCountsAsOneFailedReplica(Consistency.Named level) {
         bench.storage.fault = StorageFault.DISK_FULL;
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         bench.acknowledge(SECOND);
         assertThat(bench.replies).isEmpty();
 
@@ -292,7 +294,7 @@ class WritesTest {
 
     @Test
     void resendsWriteOnlyToOverloadedReplicas() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
         bench.acknowledge(SECOND);
         bench.reject(THIRD, new Failure.Overloaded("there"));
         assertThat(bench.replies).isEmpty();
@@ -305,26 +307,29 @@ class WritesTest {
         assertThat(bench.result()).isInstanceOf(ClientReply.Written.class);
     }
 
-    @Test
-    void writeThatStaysOverloadedTimesOutWithUnknownEffect() {
+    @ParameterizedTest
+    @EnumSource(names = {"THREE", "ALL"})
+    void writeThatStaysOverloadedTimesOutWithUnknownEffect(Consistency.Named level) {
         bench.storage.fault = StorageFault.OVERLOADED;
 
-        bench.put("value", Consistency.ALL);
+        bench.put("value", level);
         bench.advance(Duration.ofSeconds(5));
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
 
-    @Test
-    void reroutesAfterRingChange() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void reroutesAfterRingChange(Consistency.Named level) {
         bench.dead.add(THIRD);
-        bench.put("value", Consistency.QUORUM);
-        Write first = bench.lastTo(SECOND, Write.class);
+        bench.put("value", level);
+        PeerRequest.Store first = bench.lastTo(SECOND, PeerRequest.Store.class);
         bench.moveRing(bench.ring);
 
         bench.receive(SECOND, new PeerReply.Refused(first.id(), 2, new Failure.StaleRing(2, Effect.NONE)));
 
-        Write again = bench.lastTo(SECOND, Write.class);
+        bench.promiseIfAsked(SECOND);
+        PeerRequest.Store again = bench.lastTo(SECOND, PeerRequest.Store.class);
         assertThat(again.epoch()).isEqualTo(first.epoch() + 1);
         bench.acknowledge(SECOND);
         assertThat(bench.result(Written.class).acknowledged()).isEqualTo(2);
@@ -333,7 +338,7 @@ class WritesTest {
     @Test
     void failsAtDeadlineIfNewerRingNeverArrives() {
         bench.dead.add(THIRD);
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
 
         bench.rejectAsStale(SECOND, 7);
 
@@ -356,7 +361,7 @@ class WritesTest {
     @Test
     void restampPreservesExpiry() {
         bench.submit(new ClientRequest.Put(
-                1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), 60_000, Consistency.ALL));
+                1, 1, bench.inFiveSeconds(), KEY, TypedValue.string(new byte[1]), 60_000, Consistency.THREE));
         bench.advance(Duration.ofMillis(10));
 
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
@@ -379,11 +384,11 @@ class WritesTest {
 
     @Test
     void staleRingRejectionReroutesAlongsideAnotherWrite() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
         Write first = bench.lastTo(SECOND, Write.class);
         bench.moveRing(bench.ring);
         bench.storage.isSlow = true;
-        bench.put("of another call", Consistency.QUORUM);
+        bench.put("of another call", Consistency.TWO);
         bench.replies.clear();
 
         bench.receive(SECOND, new PeerReply.Refused(first.id(), 2, new Failure.StaleRing(2, Effect.NONE)));
@@ -395,7 +400,7 @@ class WritesTest {
     @Test
     void staleRingTakesPrecedenceOverOtherRejections() {
         bench.storage.isSlow = true;
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", Consistency.TWO);
         bench.rejectAsStale(SECOND, 7);
 
         bench.reject(THIRD, new Failure.StorageFailed("disk full", Failure.Effect.NONE));
@@ -405,32 +410,36 @@ class WritesTest {
         assertThat(bench.failure(Failure.StaleRing.class)).isEqualTo(new Failure.StaleRing(7, Effect.UNKNOWN));
     }
 
-    @Test
-    void rerouteToTooFewReplicasHasUnknownEffect() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void rerouteToTooFewReplicasHasUnknownEffect(Consistency.Named level) {
         bench.dead.add(THIRD);
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
         bench.moveRing(bench.ring);
         bench.dead.add(SECOND);
 
         bench.reject(SECOND, new Failure.StaleRing(2, Effect.NONE));
-        bench.advancePastGracePeriod();
+        // A proposal waits until its deadline for a replica that knows the outcome.
+        bench.advance(Duration.ofMillis(level.equals(Consistency.QUORUM) ? 1000 : 500));
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
         assertThat(bench.pendingTimers()).isZero();
     }
 
-    @Test
-    void skipsDeadReplica() {
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void skipsDeadReplica(Consistency.Named level) {
         bench.dead.add(THIRD);
 
-        bench.put("value", Consistency.QUORUM);
+        bench.put("value", level);
 
         assertThat(bench.sent).extracting(ShardTestBench.Sent::to).containsOnly(SECOND);
     }
 
-    @Test
-    void reportsClockDriftRejectionOfReplicas() {
-        bench.put("value", Consistency.QUORUM);
+    @ParameterizedTest
+    @EnumSource(names = {"TWO", "QUORUM"})
+    void reportsClockDriftRejectionOfReplicas(Consistency.Named level) {
+        bench.put("value", level);
 
         bench.reject(SECOND, new Failure.ClockDrift(40, Effect.NONE));
         bench.reject(THIRD, new Failure.ClockDrift(41, Effect.NONE));
@@ -443,7 +452,7 @@ class WritesTest {
         Version greater = ShardTestBench.version(WALL_MILLIS + 300, SECOND);
         bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
 
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
 
         assertThat(bench.sentTo(SECOND, Write.class)).hasSize(2);
         assertThat(bench.lastTo(SECOND, Write.class).cell().version().isAfter(greater))
@@ -454,7 +463,7 @@ class WritesTest {
 
     @Test
     void timesOutWhenSupersededInEveryRound() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
         for (int round = 0; round < 1_000 && bench.replies.isEmpty(); round++) {
             Version written = bench.lastTo(SECOND, Write.class).cell().version();
             bench.supersede(SECOND, new Version(written.timestamp() + 1, SECOND));
@@ -466,7 +475,7 @@ class WritesTest {
 
     @Test
     void restampKeepsDeadline() {
-        bench.put("value", Consistency.ALL);
+        bench.put("value", Consistency.THREE);
         bench.advance(Duration.ofMillis(600));
         bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 700, SECOND));
         bench.acknowledge(THIRD);
