@@ -200,6 +200,8 @@ final class RingChangeSimulation {
         for (Member member : candidates) {
             nodes.put(member.id(), new Node(member.id(), latest, random.nextInt(401) - 200));
         }
+        // Nodes forward no writes while their ring is new.
+        time.advance(Duration.ofSeconds(1));
     }
 
     private Node node(NodeId id) {

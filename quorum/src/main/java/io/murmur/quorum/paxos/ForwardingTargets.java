@@ -5,6 +5,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.replica.OperationIds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class ForwardingTargets {
         if (candidates == 0
                 || !level.equals(Consistency.SERIAL)
                 || plan.ring().version() < ClusterVersion.V6
+                || hasRingChangedRecently()
                 || !context.plans().isAvailable(plan, level)) {
             return null;
         }
@@ -50,6 +52,12 @@ final class ForwardingTargets {
             }
         }
         return null;
+    }
+
+    /** A forwarded write gets an id, and a new owner may lack the links that the search for it needs. */
+    private boolean hasRingChangedRecently() {
+        long ageMillis = context.wallMillis() - context.plans().lastRingChangeMillis();
+        return ageMillis <= context.hybridClock().maxSkewMillis() + OperationIds.MAX_BALLOT_LAG_MILLIS;
     }
 
     void recordFailure(NodeId node) {

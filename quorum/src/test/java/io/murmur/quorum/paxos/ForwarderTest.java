@@ -120,6 +120,7 @@ class ForwarderTest {
     void doesNotForwardAtAllOrUnderClusterVersion5() {
         bench.put("value", Consistency.ALL);
         bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
+        bench.stepWallClock(Duration.ofSeconds(1));
         bench.put("value", Consistency.SERIAL);
 
         assertThat(bench.sentTo(SECOND, Object.class)).hasExactlyElementsOfTypes(Prepare.class, Prepare.class);
@@ -151,6 +152,15 @@ class ForwarderTest {
 
         assertThat(bench.proposedValue()).isEqualTo("other");
         assertThat(bench.result()).isInstanceOf(Written.class);
+    }
+
+    @Test
+    void doesNotForwardRightAfterRingChange() {
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+
+        bench.put("value", Consistency.QUORUM);
+
+        assertThat(bench.sentTo(SECOND, Object.class)).hasExactlyElementsOfTypes(Prepare.class);
     }
 
     @Test
