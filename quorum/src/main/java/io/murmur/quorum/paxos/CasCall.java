@@ -160,7 +160,9 @@ public final class CasCall<R> {
         return sent;
     }
 
-    void markPossiblyApplied() {
+    boolean isRetryable() { return isRetryable; }
+
+void markPossiblyApplied() {
         isPossiblyApplied = true;
     }
 

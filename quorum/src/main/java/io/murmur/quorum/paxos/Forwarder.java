@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.ForwardedResult;
 import io.murmur.cluster.message.PeerCalls;
@@ -25,7 +26,13 @@ final class Forwarder implements PeerCalls.ReplyHandler {
     /** A replica has failed if it sends no reply at all for the timeout of a round divided by this number. */
     private static final int SILENCE_DIVISOR = 4;
 
-    private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
+    /**
+ * Age up to which the replica may run a write whose client has no ids. The replica cannot see whether that client
+ * still waits, and notices a delay of the request only beyond the clock skew, which takes the rest of the limit.
+ */
+private static final long MAX_AGE_WITHOUT_ID_NANOS = Requester.MIN_CLIENT_TIMEOUT_NANOS / 3;
+
+private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
 
     private final CallContext context;
     private final ReplicaPlan plan;
@@ -61,7 +68,7 @@ final class Forwarder implements PeerCalls.ReplyHandler {
                         || (call.write() != null
                                 && !call.hasLegacyId()
                                 && !call.isPossiblyApplied()
-                                && call.mayStart(context.times(), context.now())));
+                                && (call.isRetryable() || context.now() - call.trace().startedNanos() < MAX_AGE_WITHOUT_ID_NANOS / 2)));
     }
 
     /** Forwards the next operation of the queue, if that is possible for it and all earlier ones. */
@@ -75,9 +82,12 @@ final class Forwarder implements PeerCalls.ReplyHandler {
         TraceRecorder trace = call.trace();
         long now = context.now();
         timer.allowFor(cell);
-        // The short deadline also keeps the replica from starting a command that its client has abandoned.
+        
         long timeoutNanos = Math.min(timer.roundTimeoutNanos(trace.deadlineNanos()), trace.deadlineNanos() - now);
-        long id = context.calls().open(this);
+        if (write != null && !call.isRetryable()) {
+ timeoutNanos = Math.min(timeoutNanos, trace.startedNanos() + MAX_AGE_WITHOUT_ID_NANOS - now);
+}
+long id = context.calls().open(this);
         inFlight.put(id, new Request(call, now, now + timeoutNanos));
         if (inFlight.size() == 1) {
             checkAfter(context.times().allowForRoundTrips(timeoutNanos / SILENCE_DIVISOR));
