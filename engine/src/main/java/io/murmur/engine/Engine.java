@@ -12,6 +12,7 @@ import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
@@ -104,6 +105,7 @@ public final class Engine implements Receiver {
     private final Loop control;
     private final Fatal fatal;
     private final MembershipListener listener;
+    private final Uptimes uptimes;
     private final ClockMonitor clocks;
     private final Clock clock;
     private final ReplicaStore store;
@@ -143,6 +145,7 @@ public final class Engine implements Receiver {
             RingRecovery.requireNotFenced(ringStore);
         }
         checkSettings(storedRing);
+        this.uptimes = new Uptimes(environment.clock());
         this.clocks = clockMonitor(environment);
         this.clock = testHooks.clock(clocks.clock());
         List<Executor> loops = environment.shards().stream()
@@ -183,7 +186,7 @@ public final class Engine implements Receiver {
         SizeLimitShares shares = new SizeLimitShares();
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(
-                    index, settings, environment, testHooks, rings, clocks, shares, store, pages, waiters));
+                    index, settings, environment, testHooks, rings, clocks, uptimes, shares, store, pages, waiters));
         }
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.router(router.from(shard)));
@@ -215,7 +218,7 @@ public final class Engine implements Receiver {
                         settings.self().id(),
                         environment.clock(),
                         control,
-                        environment.control().network(),
+                        (to, message) -> environment.control().network().send(to, uptimes.addTo(message, ring())),
                         environment.control().connected(),
                         this::collectHighWater,
                         status -> shards.forEach(shard -> shard.loop().execute(() -> shard.clockChanged(status)))),
@@ -450,6 +453,7 @@ public final class Engine implements Receiver {
             shard.loop().run(shard::ringChanged);
         }
         clocks.ringChanged(rings.current());
+        uptimes.ringChanged(rings.current());
     }
 
     /** Bootstraps a partition on its shard, and runs the callback on the control thread. */
@@ -548,6 +552,7 @@ public final class Engine implements Receiver {
             return;
         }
         silentPeers.receivedFrom(from, message);
+        uptimes.receivedFrom(from, message);
         switch (message) {
             case PeerRequest request -> {
                 if (ring() != null) {
@@ -691,6 +696,11 @@ public final class Engine implements Receiver {
         } else {
             router.call(request, sinceNanos, requester, callerLoop, reply);
         }
+    }
+
+    /** Starts an atomic read of a number of keys. The result is the requester to pass to {@link #call}. */
+    public SnapshotRead startSnapshotRead(int keys, Requester client) {
+        return uptimes.startRead(keys, client, rings.current());
     }
 
     /** Runs a request for a client that cannot read pages; see {@link PagedStringReplies}. */

@@ -48,6 +48,7 @@ import io.murmur.quorum.read.CountCall;
 import io.murmur.quorum.read.CountOutcome;
 import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
+import io.murmur.quorum.replica.LastChanges;
 import io.murmur.storage.ReplicaStore;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +109,7 @@ public final class EngineShard {
             EngineTestHooks testHooks,
             RingSource rings,
             ClockMonitor clocks,
+            Uptimes uptimes,
             SizeLimitShares shares,
             ReplicaStore store,
             PageStore pages,
@@ -159,6 +161,8 @@ public final class EngineShard {
         QuorumSettings quorumSettings = settings.quorum().apply(index);
         this.quorum =
                 new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
+        LastChanges lastChanges = new LastChanges(uptimes::now, rings);
+        quorum.setLastChanges(lastChanges);
         quorum.clockGate().update(clocks.status());
         clocks.raiseHighWater(quorum.highWaterMillis());
         clocks.raiseHighWater(IntStream.range(0, Slots.COUNT)
@@ -193,7 +197,8 @@ public final class EngineShard {
                                 observer -> store.observe(
                                         index,
                                         testHooks
-                                                .observer(observer)
+                                                .lastChangeObserver(lastChanges)
+                                                .and(testHooks.observer(observer))
                                                 .and(cache.expiries())
                                                 .and(cache.largeRoots())
                                                 .and(pages.cacheFiller())

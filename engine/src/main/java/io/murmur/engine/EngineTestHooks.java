@@ -79,6 +79,11 @@ public interface EngineTestHooks {
         return observer;
     }
 
+    /** Wraps the observer that records when keys have changed, for multi-key reads. */
+    default CellObserver lastChangeObserver(CellObserver observer) {
+        return observer;
+    }
+
     /** Wraps the observer through which the page sweeper learns of writes. */
     default CellObserver sweepObserver(CellObserver observer) {
         return observer;

@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -76,6 +77,20 @@ class RespLargeTransactionsTest {
             assertThat(other.stop()).isPositive();
         }
         assertThat(client.run("MGET key0 key99999")).isEqualTo("[\"atomic\", \"atomic\"]");
+    }
+
+    @Test
+    void existsAndDelWorkBeyondTheLimitsOfATransaction() throws Exception {
+        String value = "x".repeat(1_000_000);
+        int count = TransactionFunction.MAX_READ_BYTES / value.length() + 1;
+        for (String key : keys().limit(count).toList()) {
+            assertThat(client.execute("SET", key, value)).isEqualTo("OK");
+        }
+        try (Repeater other = new Repeater("b", "APPEND key0 x")) {
+            assertThat(client.execute(command("EXISTS", keys().limit(count)))).isEqualTo(String.valueOf(count));
+            assertThat(other.stop()).isPositive();
+        }
+        assertThat(client.execute(command("DEL", keys().limit(count)))).isEqualTo(String.valueOf(count));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.murmur.quorum;
 
 import io.murmur.cluster.Requester;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
@@ -64,7 +65,7 @@ final class Coordinator {
                         caller(id, waits, put.traced(), reply));
             case ClientRequest.Delete delete ->
                 writes.delete(delete, sinceNanos, requester, caller(id, waits, delete.traced(), reply));
-            case ClientRequest.GetAll all -> getAll(all, waits, reply);
+            case ClientRequest.GetAll all -> getAll(all, requester, reply);
             case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, reply);
             case ClientRequest.PutAll all -> putAll(all, sinceNanos, requester, reply);
             case ClientRequest.DeleteAll all -> deleteAll(all, sinceNanos, requester, reply);
@@ -108,12 +109,13 @@ final class Coordinator {
         }
     }
 
-    private void getAll(ClientRequest.GetAll all, WaitRecorder waits, Consumer<ClientReply> reply) {
+    private void getAll(ClientRequest.GetAll all, Requester requester, Consumer<ClientReply> reply) {
         List<Key> keys = all.keys();
-        MultiKeyReply batch = multiKeyReply(all.id(), keys.size(), waits, reply);
+        MultiKeyReply batch = multiKeyReply(all.id(), keys.size(), requester.waits(), reply);
+        SnapshotRead snapshot = requester instanceof SnapshotRead read ? read : null;
         context.environment().storage().prefetch(keys);
         for (int i = 0; i < keys.size(); i++) {
-            reads.get(all, keys.get(i), all.level(), batch.entry(i));
+            reads.get(all, keys.get(i), all.level(), batch.entry(i, snapshot));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.murmur.quorum;
 
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Invariants;
 import io.murmur.protocol.ClientReply;
@@ -39,11 +40,31 @@ final class MultiKeyReply {
 
     /** Returns the callback for the result of the key at {@code index}. */
     Caller entry(int index) {
+        return entry(index, null);
+    }
+
+    /** Like {@link #entry(int)}, and reports to {@code snapshot} unless the result was current at its start. */
+    Caller entry(int index, @Nullable SnapshotRead snapshot) {
         // Caller.of would allocate two objects for each key.
         return new Caller() {
+            private boolean wasCurrentAtStart;
+
             @Override
             public void complete(Result result, @Nullable TraceRecorder trace) {
+                if (snapshot != null && !wasCurrentAtStart) {
+                    snapshot.onUnprovenResult();
+                }
                 add(index, result);
+            }
+
+            @Override
+            public @Nullable SnapshotRead snapshot() {
+                return snapshot;
+            }
+
+            @Override
+            public void onCurrentAtStart() {
+                wasCurrentAtStart = true;
             }
 
             @Override

@@ -52,6 +52,7 @@ import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.read.ReadCoordinator;
 import io.murmur.quorum.replica.DecisionPause;
 import io.murmur.quorum.replica.DigestComparison;
+import io.murmur.quorum.replica.LastChanges;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.replica.WriteAcknowledgements;
 import io.murmur.quorum.transaction.TransactionCoordinator;
@@ -113,6 +114,11 @@ public final class QuorumShard {
         this.router = router;
     }
 
+    /** Sets the change times of this shard's storage. Without them, every multi-key read takes two rounds. */
+    public void setLastChanges(LastChanges changes) {
+        context.setLastChanges(changes);
+    }
+
     private TransactionRouter router() {
         return Objects.requireNonNull(router, "no router is set");
     }
@@ -145,7 +151,13 @@ public final class QuorumShard {
             // outcome.
             atomics.dropPreparedBallot(write.key());
         }
-        replica.handle(from, request, reply -> environment.network().send(from, reply));
+        LastChanges changes = context.lastChanges();
+        replica.handle(
+                from,
+                request,
+                reply -> environment
+                        .network()
+                        .send(from, changes == null ? reply : changes.addTo(reply, request.key())));
     }
 
     /** Serves a batch of writes. All its keys must belong to this shard. */
@@ -168,7 +180,7 @@ public final class QuorumShard {
 
     /** Serves the digest reads of a batch whose keys belong to this shard. */
     public void receive(NodeId from, CompareDigests request) {
-        DigestComparison.handle(environment, settings, replica, from, request);
+        DigestComparison.handle(environment, settings, replica, context.lastChanges(), from, request);
     }
 
     /** Serves the requests of a transaction. All their keys must belong to this shard. */

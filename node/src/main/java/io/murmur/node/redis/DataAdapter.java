@@ -2,6 +2,7 @@ package io.murmur.node.redis;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -62,6 +63,11 @@ public final class DataAdapter implements DataBackend {
             Executor callerLoop,
             Consumer<ClientReply> callback) {
         engine.call(request, sinceNanos, requester, callerLoop, callback);
+    }
+
+    @Override
+    public SnapshotRead startSnapshotRead(int keys, Requester client) {
+        return engine.startSnapshotRead(keys, client);
     }
 
     @Override

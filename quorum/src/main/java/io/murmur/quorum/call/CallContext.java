@@ -1,6 +1,7 @@
 package io.murmur.quorum.call;
 
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
@@ -18,6 +19,7 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
+import io.murmur.quorum.replica.LastChanges;
 import io.murmur.quorum.replica.Replica;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ public final class CallContext {
     private final LateAcknowledgements lateAcknowledgements;
 
     private AccessListener accessListener = AccessListener.NONE;
+    private @Nullable LastChanges lastChanges;
     private int pendingCalls;
     private int pendingTransactions;
 
@@ -169,6 +172,20 @@ public final class CallContext {
 
     public void setAccessListener(AccessListener listener) {
         accessListener = listener;
+    }
+
+    /** Returns the change times of the local replica, or null if they are not recorded. */
+    public @Nullable LastChanges lastChanges() {
+        return lastChanges;
+    }
+
+    public void setLastChanges(LastChanges changes) {
+        lastChanges = changes;
+    }
+
+    /** Returns whether the local replica has not changed a key since a multi-key read started. */
+    public boolean isUnchangedSince(SnapshotRead read, Key key) {
+        return lastChanges != null && read.wasHeldLocallyAtStart(lastChanges.nanosOf(key));
     }
 
     public Timers timers() {

@@ -1,5 +1,6 @@
 package io.murmur.quorum.call;
 
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
@@ -74,6 +75,14 @@ public final class TraceRecorder {
         default boolean isTraced() {
             return false;
         }
+
+        /** Returns the multi-key read that this key is a part of, or null if it is read on its own. */
+        default @Nullable SnapshotRead snapshot() {
+            return null;
+        }
+
+        /** Reports, before the result, that a majority has held it since the {@link #snapshot} started. */
+        default void onCurrentAtStart() {}
 
         /** Returns a caller that passes the result to {@code callback}, and records the waits in {@code waits}. */
         static Caller of(WaitRecorder waits, Caller callback) {
@@ -224,6 +233,11 @@ public final class TraceRecorder {
     /** Returns the recorder of the waits of this operation's own request. */
     public WaitRecorder callerWaits() {
         return caller == null ? WaitRecorder.NONE : caller.waits();
+    }
+
+    /** Returns the recipient of the result, or null once the request has completed. */
+    public @Nullable Caller caller() {
+        return caller;
     }
 
     /** Reports the waits from a time on to another recorder, because several operations share the following requests. */

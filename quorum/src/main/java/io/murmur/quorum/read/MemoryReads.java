@@ -2,6 +2,7 @@ package io.murmur.quorum.read;
 
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
@@ -273,10 +274,10 @@ final class MemoryReads {
                 return;
             }
             if (reply instanceof DigestsCompared compared) {
-                onCompared(compared.matching() & outstanding, compared.others() & outstanding, compared.epoch());
+                onCompared(compared);
             } else if (reply instanceof PeerReply.Refused refused) {
                 long all = outstanding;
-                onCompared(0, all, refused.epoch());
+                onCompared(new DigestsCompared(id, refused.epoch(), 0, all));
                 BatchMasks.forEach(
                         all,
                         index -> forward(new PeerReply.Refused(
@@ -284,7 +285,9 @@ final class MemoryReads {
             }
         }
 
-        private void onCompared(long same, long others, long epoch) {
+        private void onCompared(DigestsCompared compared) {
+            long same = compared.matching() & outstanding;
+            long others = compared.others() & outstanding;
             outstanding &= ~(same | others);
             if (outstanding == 0 && timer != null) {
                 timer.cancel();
@@ -297,7 +300,12 @@ final class MemoryReads {
             attached &= ~same;
             BatchMasks.forEach(same & ~confirmed, index -> {
                 CompareDigests.Read read = digestReads.get(index);
-                forward(new PeerReply.DigestReply(read.id(), epoch, read.expected(), PeerReply.SettledState.FORGOTTEN));
+                forward(new PeerReply.DigestReply(
+                        read.id(),
+                        compared.epoch(),
+                        read.expected(),
+                        PeerReply.SettledState.FORGOTTEN,
+                        compared.timesOf(index)));
             });
             LatencyWindow latency = context.plans().latency(peer);
             BatchMasks.forEach(confirmed, index -> {
@@ -305,6 +313,12 @@ final class MemoryReads {
                 latency.record(elapsedNanos);
                 read.caller().waits().addWait(WaitCause.REPLICA, startedNanos, startedNanos + elapsedNanos);
                 context.requestEnded();
+                SnapshotRead snapshot = read.caller().snapshot();
+                if (snapshot != null
+                        && snapshot.wasHeldAtStart(peer, compared.timesOf(index))
+                        && context.isUnchangedSince(snapshot, read.key())) {
+                    read.caller().onCurrentAtStart();
+                }
                 complete(read, 1 << read.plan().self() | 1 << read.plan().indexOf(peer));
             });
         }

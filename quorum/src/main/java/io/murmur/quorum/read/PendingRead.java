@@ -1,6 +1,8 @@
 package io.murmur.quorum.read;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.SnapshotRead;
+import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
@@ -63,6 +65,9 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
     private int failed;
     /** The highest epoch in a stale-ring rejection. */
     private long rejectionEpoch;
+
+    /** Peers whose cell is older than the {@link SnapshotRead} that this read is a part of. */
+    private int heldAtStart;
 
     private long startedNanos;
     private long id;
@@ -246,6 +251,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
                 recordLatency(index);
                 failed &= ~(1 << index);
                 responses.add(index, response);
+                recordChangeTime(index, response.times());
                 advance();
             }
             case PeerReply.DigestReply response -> {
@@ -253,6 +259,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
                 if (responses.hasNotReplied(index)) {
                     failed &= ~(1 << index);
                     responses.add(index, response);
+                    recordChangeTime(index, response.times());
                 }
                 advance();
             }
@@ -267,6 +274,14 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
             case PeerReply.Accepted ignored -> {}
             case PeerReply.BallotRejected ignored -> {}
             case PeerReply.DuplicateWrite ignored -> {}
+        }
+    }
+
+    private void recordChangeTime(int index, @Nullable ChangeTimes times) {
+        SnapshotRead snapshot = call.snapshot();
+        heldAtStart &= ~(1 << index);
+        if (snapshot != null && snapshot.wasHeldAtStart(plan.node(index), times)) {
+            heldAtStart |= 1 << index;
         }
     }
 
@@ -440,6 +455,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         if (cell != null) {
             call.repair(older, context.calls().nextId(), cell, Reason.DISAGREEMENT);
         }
+        call.reportIfCurrentAtStart(cell, holders, heldAtStart);
         call.complete(cell, holders);
         if (paxosFallback != null && context.environment().random().nextInt(READS_PER_REWRITE) == 0) {
             call.rewriteInBackground();

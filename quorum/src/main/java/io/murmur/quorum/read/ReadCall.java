@@ -2,12 +2,14 @@ package io.murmur.quorum.read;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
@@ -24,6 +26,7 @@ import io.murmur.quorum.paxos.CasCoordinator;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -182,6 +185,31 @@ final class ReadCall {
      */
     Failure timeout(int replied) {
         return new Failure.Timeout(rule.counted(replied, plan), rule.required(replied, plan), Effect.NONE);
+    }
+
+    /** Returns the multi-key read that this read is a part of, or null. */
+    @Nullable
+    SnapshotRead snapshot() {
+        TraceRecorder.Caller caller = trace.caller();
+        return caller == null ? null : caller.snapshot();
+    }
+
+    /**
+     * Notifies the caller if a majority has held a cell since the {@link #snapshot} started. That proves nothing about
+     * an intent or a tagged value, whose meaning depends on other keys.
+     *
+     * @param holders the replicas that hold the cell
+     * @param unchangedPeers the peers on which the key has not changed since the start
+     */
+    void reportIfCurrentAtStart(@Nullable Cell cell, int holders, int unchangedPeers) {
+        SnapshotRead snapshot = snapshot();
+        if (snapshot == null || TypedValue.dependsOnOtherKeys(cell)) {
+            return;
+        }
+        int self = plan.self() >= 0 && context.isUnchangedSince(snapshot, trace.key()) ? 1 << plan.self() : 0;
+        if (rule.isMetBy(holders & (unchangedPeers | self), plan)) {
+            Objects.requireNonNull(trace.caller()).onCurrentAtStart();
+        }
     }
 
     /**

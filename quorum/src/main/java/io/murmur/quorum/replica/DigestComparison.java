@@ -11,17 +11,17 @@ import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a {@code ReadBatch} on the replica side. The {@link Replica} handles each read individually, and each reply
  * that matches the expected digest is reduced to one bit.
  */
-public final class DigestComparison implements Consumer<PeerReply> {
+public final class DigestComparison {
 
     private final Network network;
     private final NodeId coordinator;
+    private final @Nullable LastChanges changes;
 
     /** Replies to send after the bit mask, because the coordinator only awaits them once it has the mask. */
     private final List<PeerReply> deferredReplies = new ArrayList<>();
@@ -31,7 +31,8 @@ public final class DigestComparison implements Consumer<PeerReply> {
 
     private boolean isSame;
 
-    private DigestComparison(Network network, NodeId coordinator) {
+    private DigestComparison(Network network, NodeId coordinator, @Nullable LastChanges changes) {
+        this.changes = changes;
         this.network = network;
         this.coordinator = coordinator;
     }
@@ -41,6 +42,7 @@ public final class DigestComparison implements Consumer<PeerReply> {
             QuorumEnvironment environment,
             QuorumSettings settings,
             Replica replica,
+            @Nullable LastChanges changes,
             NodeId from,
             CompareDigests request) {
         Ring ring = environment.ring().current();
@@ -54,7 +56,7 @@ public final class DigestComparison implements Consumer<PeerReply> {
             }
         }
         environment.storage().prefetch(keys);
-        new DigestComparison(environment.network(), from)
+        new DigestComparison(environment.network(), from, changes)
                 .serve(
                         replica,
                         request,
@@ -65,29 +67,43 @@ public final class DigestComparison implements Consumer<PeerReply> {
 
     private void serve(Replica replica, CompareDigests request, long localReads, long epoch, long arrivedNanos) {
         long same = 0;
+        List<Key> sameKeys = new ArrayList<>(Long.bitCount(localReads));
         for (long left = localReads; left != 0; left &= left - 1) {
             CompareDigests.Read read = request.reads().get(Long.numberOfTrailingZeros(left));
             currentRead = read;
             isSame = false;
-            replica.handle(coordinator, request.request(read), arrivedNanos, this);
-            same |= isSame ? Long.lowestOneBit(left) : 0;
+            replica.handle(coordinator, request.request(read), arrivedNanos, reply -> onReply(read.key(), reply));
+            if (isSame) {
+                same |= Long.lowestOneBit(left);
+                sameKeys.add(read.key());
+            }
         }
         currentRead = null;
-        network.send(coordinator, new DigestsCompared(request.id(), epoch, same, localReads & ~same));
-        deferredReplies.forEach(this);
+        network.send(
+                coordinator,
+                new DigestsCompared(
+                        request.id(),
+                        epoch,
+                        same,
+                        localReads & ~same,
+                        changes == null ? null : changes.timesOf(sameKeys)));
+        deferredReplies.forEach(reply -> network.send(coordinator, reply));
     }
 
-    @Override
-    public void accept(PeerReply reply) {
+    private PeerReply withTime(Key key, PeerReply reply) {
+        return changes == null ? reply : changes.addTo(reply, key);
+    }
+
+    private void onReply(Key key, PeerReply reply) {
         if (currentRead == null) {
-            network.send(coordinator, reply);
+            network.send(coordinator, withTime(key, reply));
         } else if (reply instanceof PeerReply.DigestReply found
                 && found.id() == currentRead.id()
                 && currentRead.expected().equals(found.digest())
                 && found.settledState() != PeerReply.SettledState.UNSETTLED) {
             isSame = true;
         } else {
-            deferredReplies.add(reply);
+            deferredReplies.add(withTime(key, reply));
         }
     }
 }

@@ -43,6 +43,7 @@ import io.murmur.gossip.GossipSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -416,6 +417,11 @@ final class MurmurProcess implements SimulatedProcess {
         }
 
         @Override
+        public CellObserver lastChangeObserver(CellObserver observer) {
+            return mutant.mutateLastChangeObserver(observer);
+        }
+
+        @Override
         public CellObserver sweepObserver(CellObserver observer) {
             return mutant.mutateSweepObserver(observer);
         }
@@ -686,6 +692,15 @@ final class MurmurProcess implements SimulatedProcess {
             callback.accept(new RegisterOperation.NotDone("not served"));
         } else {
             calls.get(key, monotonicNanos() + timeout.toNanos(), callback);
+        }
+    }
+
+    @Override
+    public void getAll(List<Key> keys, Duration timeout, Consumer<CasOutcome<List<Cell>>> callback) {
+        if (engine.ring() == null || isStopping) {
+            callback.accept(new CasOutcome.Failed<>(new Failure.Unavailable(0, 1)));
+        } else {
+            new SimulatedMultiKeyRead(this, mutant, keys, timeout, callback).continueFrom(0);
         }
     }
 

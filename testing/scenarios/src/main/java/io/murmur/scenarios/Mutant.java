@@ -12,11 +12,14 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.CellId;
+import io.murmur.cluster.message.ChangeTimes;
+import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerCalls;
@@ -38,6 +41,7 @@ import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.cluster.message.TransactionMessage.Progress;
 import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
+import io.murmur.cluster.message.Uptime;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.datatypes.page.Fallback;
@@ -1162,6 +1166,95 @@ enum Mutant {
                     rings.fetchNewerFrom(node);
                 }
             };
+        }
+    },
+
+    /** A multi-key read always returns the results of its first round. */
+    TRUST_FIRST_ROUND(Scenario.TRANSACTIONS) {
+        @Override
+        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
+            return SnapshotRead.Next.RETURN;
+        }
+    },
+
+    /** A multi-key read returns the results of its second round although they differ from the first. */
+    TRUST_SECOND_ROUND("SnapshotReadTest#usesTransactionIfKeysChangeInBothRounds") {
+        @Override
+        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
+            SnapshotRead.Next next = read.endRound(epoch, wallMillis);
+            return next == SnapshotRead.Next.USE_TRANSACTION ? SnapshotRead.Next.RETURN : next;
+        }
+    },
+
+    /** A multi-key read ignores that one of its values has expired while it read the others. */
+    IGNORE_EXPIRY_DURING_READ("SnapshotReadTest#keysExpireTogether") {
+        @Override
+        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
+            return read.endRound(epoch, 0);
+        }
+    },
+
+    /** A multi-key read relies on the replicas of a ring that is newer than the read. */
+    IGNORE_RING_CHANGE_DURING_READ("SnapshotReadTest#readsAgainAfterRingChange") {
+        @Override
+        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
+            return read.endRound(startEpoch, wallMillis);
+        }
+    },
+
+    /** A replica does not record when its keys change. */
+    OMIT_CHANGE_TIMES("SnapshotReadTest#oldCellOfOneReplicaIsNoProof") {
+        @Override
+        CellObserver mutateLastChangeObserver(CellObserver observer) {
+            return reporting(observer, (key, previous, now) -> {});
+        }
+    },
+
+    /** A replica does not record when its keys are cleared. */
+    OMIT_CLEAR_TIMES("SnapshotReadTest#clearCountsAsChange") {
+        @Override
+        CellObserver mutateLastChangeObserver(CellObserver observer) {
+            return new CellObserver() {
+                @Override
+                public void changed(Key key, @Nullable Cell previous, Cell current) {
+                    observer.changed(key, previous, current);
+                }
+
+                @Override
+                public void changed(int firstSlot, int lastSlot) {}
+
+                @Override
+                public void overwritten(Key key, Cell written, boolean isVisible) {
+                    observer.overwritten(key, written, isVisible);
+                }
+            };
+        }
+    },
+
+    /** A node keeps its process id after a restart, so that the uptimes of different processes are compared. */
+    REUSE_PROCESS_ID("SnapshotReadTest#restartDoesNotMakeCellsLookOld") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return switch (message) {
+                case ClockMessage.Probe it
+                when it.uptime() != null ->
+                    new ClockMessage.Probe(
+                            it.id(), it.hasChanged(), new Uptime(0, it.uptime().nanos()));
+                case PeerReply.ReadReply it ->
+                    new PeerReply.ReadReply(it.id(), it.epoch(), it.cell(), it.settledState(), withoutId(it.times()));
+                case PeerReply.DigestReply it ->
+                    new PeerReply.DigestReply(
+                            it.id(), it.epoch(), it.digest(), it.settledState(), withoutId(it.times()));
+                case DigestsCompared it ->
+                    new DigestsCompared(it.id(), it.epoch(), it.matching(), it.others(), withoutId(it.times()));
+                default -> message;
+            };
+        }
+
+        private static @Nullable ChangeTimes withoutId(@Nullable ChangeTimes times) {
+            return times == null
+                    ? null
+                    : new ChangeTimes(new Uptime(0, times.now().nanos()), times.changedNanos());
         }
     },
 
@@ -3325,6 +3418,16 @@ enum Mutant {
     }
 
     CellObserver mutateSweepObserver(CellObserver observer) {
+        return observer;
+    }
+
+    /** Ends a round of a multi-key read. */
+    SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
+        return read.endRound(epoch, wallMillis);
+    }
+
+    /** Returns the observer through which a replica records when its keys change. */
+    CellObserver mutateLastChangeObserver(CellObserver observer) {
         return observer;
     }
 

@@ -4,6 +4,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -57,6 +58,15 @@ public interface SimulatedProcess {
      */
     default void get(Key key, Duration timeout, Consumer<RegisterOperation.Result> callback) {
         throw new UnsupportedOperationException("direct reads");
+    }
+
+    /**
+     * Reads several keys atomically at QUORUM, as {@code MGET} does.
+     *
+     * @param callback called once on the event loop with each key's value or tombstone, unless the process exits first
+     */
+    default void getAll(List<Key> keys, Duration timeout, Consumer<CasOutcome<List<Cell>>> callback) {
+        throw new UnsupportedOperationException("multi-key reads");
     }
 
     /**

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A workload of transactions, single-key atomic operations, and plain reads and writes on lists, which are stored as
- * strings. Some transactions find their keys while they run. One hot key is in a second cache, which odd seeds clear,
- * and one seed in three has large transactions. {@link ListAppendCheck} checks the results.
+ * A workload of transactions, single-key atomic operations, multi-key reads, and plain reads and writes on lists, which
+ * are stored as strings. Some transactions find their keys while they run. One hot key is in a second cache, which odd
+ * seeds clear, and one seed in three has large transactions. {@link ListAppendCheck} checks the results.
  */
 public final class TransactionWorkload extends AbstractWorkload {
 
@@ -79,6 +79,9 @@ public final class TransactionWorkload extends AbstractWorkload {
                 Stream.generate(generator::next).limit(random.nextInt(2, 6)).toList();
             case 4, 5 -> Stream.generate(generator::nextContending).limit(5).toList();
             case 6, 7 -> generator.nextUnrelated();
+            case 8, 9, 10 ->
+                List.of(Request.reading(
+                        random.ints(3, 0, hotKeys).mapToObj(generator::key).toList()));
             default -> List.of(generator.next());
         };
         int[] inFlight = {requests.size()};
@@ -195,6 +198,13 @@ public final class TransactionWorkload extends AbstractWorkload {
                 case PLAIN_READ ->
                     world.runInProcess(node, process -> process.get(keyOf(first.key()), TIMEOUT, this::end));
                 case SINGLE, PLAIN_WRITE -> change(actionOf(first, request.shape() == Shape.SINGLE));
+                case READ_ONLY -> {
+                    if (random.nextInt(4) == 0) {
+                        transact();
+                    } else {
+                        getAll();
+                    }
+                }
                 default -> transact();
             }
         }
@@ -213,6 +223,25 @@ public final class TransactionWorkload extends AbstractWorkload {
             isClear = action instanceof RegisterAction.Clear;
             Key key = keyOf(request.operations().getFirst().key());
             world.runInProcess(node, process -> process.change(key, action, TIMEOUT, null, this::end));
+        }
+
+        private void getAll() {
+            List<String> names = request.keys();
+            List<Key> keys = names.stream().map(TransactionWorkload.this::keyOf).toList();
+            world.runInProcess(
+                    node,
+                    process -> process.getAll(keys, TIMEOUT, outcome -> {
+                        if (outcome instanceof CasOutcome.Done<List<Cell>> done) {
+                            List<ListOperation> results = new ArrayList<>();
+                            for (int index = 0; index < names.size(); index++) {
+                                results.add(ListOperation.Read.of(
+                                        names.get(index), text(done.result().get(index))));
+                            }
+                            end(Outcome.COMMITTED, results);
+                        } else {
+                            end(Outcome.ABORTED, request.operations());
+                        }
+                    }));
         }
 
         private void transact() {

@@ -1,5 +1,8 @@
 package io.murmur.cluster.message;
 
+import io.murmur.model.ring.ClusterVersion;
+import org.jspecify.annotations.Nullable;
+
 /** A message with which nodes compare their clocks. */
 public sealed interface ClockMessage extends PeerMessage {
 
@@ -8,8 +11,20 @@ public sealed interface ClockMessage extends PeerMessage {
      *
      * @param id the sender's monotonic time in nanoseconds, from which it later computes the round-trip time
      * @param hasChanged whether the sender's clock has changed, so that the receiver should probe it in turn
+     * @param uptime the sender's uptime, for multi-key reads; null before cluster version 6
      */
-    record Probe(long id, boolean hasChanged) implements ClockMessage {}
+    record Probe(long id, boolean hasChanged, @Nullable Uptime uptime) implements ClockMessage {
+
+        /** Creates a probe without an uptime. */
+        public Probe(long id, boolean hasChanged) {
+            this(id, hasChanged, null);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return uptime == null ? ClusterVersion.V5 : ClusterVersion.V6;
+        }
+    }
 
     /**
      * Answers the {@link Probe} with the same id.

@@ -3,6 +3,7 @@ package io.murmur.cluster.message;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -41,11 +42,26 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param settledState whether a concurrent atomic operation may have missed the cell
      */
-    record ReadReply(long id, long epoch, @Nullable Cell cell, SettledState settledState) implements PeerReply {
+    record ReadReply(
+            long id,
+            long epoch,
+            @Nullable Cell cell,
+            SettledState settledState,
+            @Nullable ChangeTimes times) implements PeerReply {
+
+        /** Creates a reply without change times. */
+        public ReadReply(long id, long epoch, @Nullable Cell cell, SettledState settledState) {
+            this(id, epoch, cell, settledState, null);
+        }
 
         /** Creates a reply for a settled cell, which no concurrent atomic operation can have missed. */
         public ReadReply(long id, long epoch, @Nullable Cell cell) {
             this(id, epoch, cell, SettledState.SETTLED);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return times == null ? ClusterVersion.V5 : ClusterVersion.V6;
         }
     }
 
@@ -70,11 +86,26 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param settledState see {@link ReadReply}
      */
-    record DigestReply(long id, long epoch, @Nullable Digest digest, SettledState settledState) implements PeerReply {
+    record DigestReply(
+            long id,
+            long epoch,
+            @Nullable Digest digest,
+            SettledState settledState,
+            @Nullable ChangeTimes times) implements PeerReply {
+
+        /** Creates a reply without change times. */
+        public DigestReply(long id, long epoch, @Nullable Digest digest, SettledState settledState) {
+            this(id, epoch, digest, settledState, null);
+        }
 
         /** Creates a reply for a settled cell, which no concurrent atomic operation can have missed. */
         public DigestReply(long id, long epoch, @Nullable Digest digest) {
             this(id, epoch, digest, SettledState.SETTLED);
+        }
+
+        @Override
+        public int sinceVersion() {
+            return times == null ? ClusterVersion.V5 : ClusterVersion.V6;
         }
     }
 

@@ -18,13 +18,14 @@ final class BatchCodec {
 
     private static final int COMPARE = 36;
     private static final int COMPARED = 49;
+    private static final int COMPARED_WITH_TIMES = 126;
     private static final int STORE = 37;
     private static final int STORED = 38;
 
     private BatchCodec() {}
 
     static boolean isType(int type) {
-        return type == COMPARE || type == COMPARED || type == STORE || type == STORED;
+        return type == COMPARE || type == COMPARED || type == COMPARED_WITH_TIMES || type == STORE || type == STORED;
     }
 
     static void write(WireWriter out, CompareDigests request, HeaderCodec header) {
@@ -40,9 +41,12 @@ final class BatchCodec {
     }
 
     static void write(WireWriter out, DigestsCompared reply) {
-        HeaderCodec.writeReply(out, COMPARED, reply);
+        HeaderCodec.writeReply(out, reply.times() == null ? COMPARED : COMPARED_WITH_TIMES, reply);
         out.writeLong(reply.matching());
         out.writeLong(reply.others());
+        if (reply.times() != null) {
+            ClockCodec.writeTimes(out, reply.times());
+        }
     }
 
     static void write(WireWriter out, StoreWrites request, HeaderCodec header) {
@@ -70,6 +74,11 @@ final class BatchCodec {
                         header.readDeadline(in),
                         FieldCodec.readList(in, CompareDigests.MAX_READS, BatchCodec::readOne));
             case COMPARED -> new DigestsCompared(id, epoch, in.readLong(), in.readLong());
+            case COMPARED_WITH_TIMES -> {
+                long matching = in.readLong();
+                yield new DigestsCompared(
+                        id, epoch, matching, in.readLong(), ClockCodec.readTimes(in, Long.bitCount(matching)));
+            }
             case STORE -> readWrites(id, epoch, in, header.now());
             default -> new WritesStored(id, epoch, in.readLong());
         };

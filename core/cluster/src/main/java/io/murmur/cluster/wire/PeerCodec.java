@@ -1,6 +1,7 @@
 package io.murmur.cluster.wire;
 
 import io.murmur.cluster.message.CellId;
+import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
@@ -16,6 +17,7 @@ import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the requests and replies between coordinators and replicas. */
 final class PeerCodec {
@@ -46,6 +48,9 @@ final class PeerCodec {
     // The flags of a promise.
     private static final int IS_SETTLED = 1;
     private static final int HAS_ACKNOWLEDGED_CELLS = 2;
+
+    /** A flag in the byte of a settled state. */
+    private static final int HAS_CHANGE_TIMES = 0x40;
 
     /** The list index is the wire code, so only append entries. */
     private static final List<PeerReply.SettledState> SETTLED_STATES =
@@ -120,14 +125,14 @@ final class PeerCodec {
         } else if (reply instanceof PeerReply.ReadReply m) {
             HeaderCodec.writeReply(out, READ_REPLY, m);
             CellCodec.writeCell(out, m.cell());
-            writeSettledState(out, m.settledState());
+            writeCellState(out, m.settledState(), m.times());
         } else if (reply instanceof PeerReply.DigestReply m) {
             HeaderCodec.writeReply(out, DIGEST_REPLY, m);
             out.writeByte(m.digest() == null ? 0 : 1);
             if (m.digest() != null) {
                 CellCodec.writeDigest(out, m.digest());
             }
-            writeSettledState(out, m.settledState());
+            writeCellState(out, m.settledState(), m.times());
         } else if (reply instanceof PeerReply.Promised m) {
             HeaderCodec.writeReply(out, PROMISED, m);
             CellCodec.writeCell(out, m.cell());
@@ -245,10 +250,16 @@ final class PeerCodec {
     static PeerReply readReply(int type, long id, long epoch, WireReader in) {
         return switch (type) {
             case WRITTEN -> new PeerReply.WriteReply(id, epoch, FieldCodec.readOptionalVersion(in));
-            case READ_REPLY -> new PeerReply.ReadReply(id, epoch, CellCodec.readOptionalCell(in), readSettledState(in));
-            case DIGEST_REPLY ->
-                new PeerReply.DigestReply(
-                        id, epoch, in.readBoolean() ? CellCodec.readDigest(in) : null, readSettledState(in));
+            case READ_REPLY -> {
+                Cell cell = CellCodec.readOptionalCell(in);
+                int state = in.readByte();
+                yield new PeerReply.ReadReply(id, epoch, cell, settledState(state), readTimes(state, in));
+            }
+            case DIGEST_REPLY -> {
+                Digest digest = in.readBoolean() ? CellCodec.readDigest(in) : null;
+                int state = in.readByte();
+                yield new PeerReply.DigestReply(id, epoch, digest, settledState(state), readTimes(state, in));
+            }
             case PROMISED -> readPromised(id, epoch, in);
             case ACCEPTED -> new PeerReply.Accepted(id, epoch);
             case BALLOT_REJECTED ->
@@ -277,12 +288,19 @@ final class PeerCodec {
                 readHistory(in, (flags & HAS_ACKNOWLEDGED_CELLS) != 0));
     }
 
-    private static void writeSettledState(WireWriter out, PeerReply.SettledState state) {
-        out.writeByte(SETTLED_STATES.indexOf(state));
+    private static void writeCellState(WireWriter out, PeerReply.SettledState state, @Nullable ChangeTimes times) {
+        out.writeByte(SETTLED_STATES.indexOf(state) | (times == null ? 0 : HAS_CHANGE_TIMES));
+        if (times != null) {
+            ClockCodec.writeTimes(out, times);
+        }
     }
 
-    private static PeerReply.SettledState readSettledState(WireReader in) {
-        int code = in.readByte();
+    private static @Nullable ChangeTimes readTimes(int state, WireReader in) {
+        return (state & HAS_CHANGE_TIMES) == 0 ? null : ClockCodec.readTimes(in, 1);
+    }
+
+    private static PeerReply.SettledState settledState(int state) {
+        int code = state & ~HAS_CHANGE_TIMES;
         if (code < 0 || code >= SETTLED_STATES.size()) {
             throw new MalformedException("unknown settled state: " + code);
         }

@@ -3,6 +3,7 @@ package io.murmur.cluster.wire;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.CellId;
+import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.message.CompareDigests;
@@ -27,6 +28,7 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.Uptime;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.CacheSettings;
@@ -136,7 +138,8 @@ final class Messages {
                 Combinators.combine(longs(), versionRanges()).as(VersionMessage.Supported::new));
         kinds.put(
                 ClockMessage.Probe.class,
-                Combinators.combine(longs(), booleans()).as(ClockMessage.Probe::new));
+                Combinators.combine(longs(), booleans(), uptimes().injectNull(0.5))
+                        .as(ClockMessage.Probe::new));
         kinds.put(
                 ClockMessage.Reading.class,
                 Combinators.combine(longs(), longs(), longs(), longs(), booleans())
@@ -538,11 +541,16 @@ final class Messages {
                 Combinators.combine(longs(), longs()).as(PeerReply.HintStored::new));
         kinds.put(
                 PeerReply.ReadReply.class,
-                Combinators.combine(longs(), longs(), cells().injectNull(0.3), settledStates())
+                Combinators.combine(longs(), longs(), cells().injectNull(0.3), settledStates(), changeTimes(1))
                         .as(PeerReply.ReadReply::new));
         kinds.put(
                 PeerReply.DigestReply.class,
-                Combinators.combine(longs(), longs(), cells().map(Digest::of).injectNull(0.3), settledStates())
+                Combinators.combine(
+                                longs(),
+                                longs(),
+                                cells().map(Digest::of).injectNull(0.3),
+                                settledStates(),
+                                changeTimes(1))
                         .as(PeerReply.DigestReply::new));
         kinds.put(
                 PeerReply.Refused.class,
@@ -581,7 +589,13 @@ final class Messages {
                         .as(CompareDigests::new));
         kinds.put(
                 DigestsCompared.class,
-                Combinators.combine(longs(), longs(), longs(), longs()).as(DigestsCompared::new));
+                longs().flatMap(matching -> Combinators.combine(
+                                longs(),
+                                longs(),
+                                Arbitraries.just(matching),
+                                longs(),
+                                changeTimes(Long.bitCount(matching)))
+                        .as(DigestsCompared::new)));
         kinds.putAll(gossip());
         ringMessages(kinds);
         syncMessages(kinds);
@@ -1016,6 +1030,16 @@ final class Messages {
 
     private static Arbitrary<PeerReply.SettledState> settledStates() {
         return Arbitraries.of(PeerReply.SettledState.class);
+    }
+
+    private static Arbitrary<Uptime> uptimes() {
+        return Combinators.combine(longs(), longs()).as(Uptime::new);
+    }
+
+    private static Arbitrary<ChangeTimes> changeTimes(int count) {
+        return Combinators.combine(uptimes(), longs().list().ofSize(count))
+                .as(ChangeTimes::new)
+                .injectNull(0.5);
     }
 
     private static Arbitrary<List<PeerReply.ProposalRecord>> links() {

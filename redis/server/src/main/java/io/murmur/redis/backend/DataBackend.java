@@ -1,6 +1,7 @@
 package io.murmur.redis.backend;
 
 import io.murmur.cluster.Requester;
+import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
@@ -39,6 +40,9 @@ public interface DataBackend {
             Requester requester,
             Executor callerLoop,
             Consumer<ClientReply> callback);
+
+    /** Starts an atomic read of a number of keys. The result is the requester to pass to {@link #call}. */
+    SnapshotRead startSnapshotRead(int keys, Requester client);
 
     /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
     void prefetch(List<Key> keys);

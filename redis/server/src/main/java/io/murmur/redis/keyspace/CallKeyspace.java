@@ -10,6 +10,7 @@ import io.murmur.model.KeyKind;
 import io.murmur.model.SlotSet;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.backend.DataBackend.PartialCount;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,20 @@ public final class CallKeyspace implements Keyspace {
     public <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback) {
         run(call, keyspace -> keyspace.readAll(call, keys, reader, callback));
+    }
+
+    @Override
+    public void findFirst(
+            CommandCall call,
+            List<byte[]> keys,
+            Predicate<Cell.Live> isCandidate,
+            Consumer<List<Cell.@Nullable Live>> callback) {
+        run(call, keyspace -> keyspace.findFirst(call, keys, isCandidate, callback));
+    }
+
+    @Override
+    public void readAtomically(CommandCall call, List<byte[]> keys, Command.Handler handler) {
+        run(call, keyspace -> keyspace.readAtomically(call, keys, handler));
     }
 
     @Override

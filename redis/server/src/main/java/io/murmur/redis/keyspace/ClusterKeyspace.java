@@ -1,6 +1,8 @@
 package io.murmur.redis.keyspace;
 
+import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.CollectionId;
@@ -29,6 +31,7 @@ import io.murmur.redis.pubsub.KeyspaceNotifier;
 import io.murmur.redis.resp.ClusterErrors;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandWorkerPool;
 import io.murmur.redis.session.Levels;
@@ -48,6 +51,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +67,8 @@ public final class ClusterKeyspace implements Keyspace {
 
     /** How long one request keeps the pages of a collection that is being read. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
+
+    private static final String DELETE_WITHOUT_MAJORITY = "delete without a majority: MURMUR LEVEL WRITE one";
 
     private final DataBackend data;
     private final Clock clock;
@@ -105,7 +111,7 @@ public final class ClusterKeyspace implements Keyspace {
                 : new Key(call.cache().name(), call.keyKind(), bytes);
     }
 
-    private List<Key> keys(CommandCall call, List<byte[]> arguments) {
+    List<Key> keys(CommandCall call, List<byte[]> arguments) {
         List<Key> keys = new ArrayList<>(arguments.size());
         for (byte[] bytes : arguments) {
             keys.add(key(call, bytes));
@@ -125,7 +131,7 @@ public final class ClusterKeyspace implements Keyspace {
         data.prefetch(expected);
     }
 
-    private long readDeadline(CommandCall call) {
+    long readDeadline(CommandCall call) {
         return call.nanos() + readTimeoutNanos;
     }
 
@@ -180,10 +186,15 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     private void dispatch(CommandCall call, ClientRequest request, Consumer<ClientReply> callback) {
+        dispatch(call, call, request, callback);
+    }
+
+    private void dispatch(
+            CommandCall call, Requester requester, ClientRequest request, Consumer<ClientReply> callback) {
         data.call(
                 request,
                 call.nanos(),
-                call,
+                requester,
                 call.session().loop(),
                 reply -> call.runStep(() -> callback.accept(reply)));
     }
@@ -216,20 +227,24 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
-        List<Cell.@Nullable Live> found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(keys.size(), null));
-        long[] bytes = {0};
-        readEach(
-                call,
-                keys,
-                (cell, index) -> {
-                    found.set(index, cell);
-                    bytes[0] += cell == null ? 0 : cell.value().length();
-                    if (bytes[0] > MAX_VALUE_BYTES) {
-                        throw new CommandException("ERR the requested values exceed " + MAX_VALUE_BYTES
-                                + " bytes in total; request fewer keys at a time");
-                    }
-                },
-                () -> callback.accept(found));
+        new MultiKeyRead(this, data, call, keys, callback).start();
+    }
+
+    @Override
+    public void findFirst(
+            CommandCall call,
+            List<byte[]> keys,
+            Predicate<Cell.Live> isCandidate,
+            Consumer<List<Cell.@Nullable Live>> callback) {
+        new PagedRead<List<Cell.@Nullable Live>, List<Cell.@Nullable Live>>(
+                        this,
+                        call,
+                        (part, onRead) -> new MultiKeyRead(this, data, part, keys, onRead)
+                                .stoppingAt(isCandidate)
+                                .start(),
+                        cells -> cells,
+                        callback)
+                .start();
     }
 
     @Override
@@ -287,43 +302,54 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
-        long[] count = {0};
-        readEach(call, keys, (cell, index) -> count[0] += cell == null ? 0 : 1, () -> callback.accept(count[0]));
+        new MultiKeyRead(
+                        this,
+                        data,
+                        call,
+                        keys,
+                        found -> callback.accept(found.size() - Collections.frequency(found, null)))
+                .withoutValues()
+                .start();
+    }
+
+    @Override
+    public void readAtomically(CommandCall call, List<byte[]> keys, Command.Handler handler) {
+        Consistency level = serialLevelOfReads(call);
+        if (level == null) {
+            handler.run(call);
+            return;
+        }
+        transact(atSerialLevel(call, level), keys, staged -> call.runStaged(staged, handler), call::reply, failure -> {
+            if (exceedsLimits(failure)) {
+                handler.run(call);
+            } else {
+                fail(call, failure);
+            }
+        });
+    }
+
+    static Consistency readLevel(CommandCall call) {
+        return Objects.requireNonNullElse(call.levels().read(), call.cache().readLevel());
     }
 
     /**
-     * Reads keys in batches, passes each value and its key's index to {@code each} in any order, and then runs the
-     * callback.
+     * Returns the level of a transaction that can replace the command's reads, or null if there is none. A transaction
+     * may rewrite its keys, so one with another majority than the atomic operations could undo their changes.
      */
-    private void readEach(
-            CommandCall call, List<byte[]> keys, ObjIntConsumer<Cell.@Nullable Live> each, Runnable callback) {
-        List<Key> all = keys(call, keys);
-        Consistency level =
-                Objects.requireNonNullElse(call.levels().read(), call.cache().readLevel());
-        if (all.size() > 1 && (Consistency.SERIAL.equals(level) || Consistency.LOCAL_SERIAL.equals(level))) {
-            transact(
-                    atSerialLevel(call, level),
-                    keys,
-                    staged -> all.stream().map(staged::currentCell).toList(),
-                    cells -> {
-                        for (int index = 0; index < cells.size(); index++) {
-                            each.accept(cells.get(index) instanceof Cell.Live live ? live : null, index);
-                        }
-                        callback.run();
-                    });
-            return;
+    @Nullable
+    Consistency serialLevelOfReads(CommandCall call) {
+        Consistency level = readLevel(call);
+        if (level.isSerial()) {
+            return level;
         }
-        sendInBatches(
-                call,
-                all,
-                batch -> new ClientRequest.GetAll(
-                        0, 0, readDeadline(call), batch, call.levels().read()),
-                (result, index) -> {
-                    ClientReply.Value value = (ClientReply.Value) result;
-                    call.session().tracking().readVersion(all.get(index), value.seen(), value.cell());
-                    each.accept(Placeholders.toNull(value.cell()), index);
-                },
-                callback);
+        return call.levels().matchesAtomicLevel(level, data.ring().hasOneRegion())
+                ? call.levels().atomic()
+                : null;
+    }
+
+    /** Returns whether a transaction was rejected for its size. Other invalid requests also fail without one. */
+    static boolean exceedsLimits(Failure failure) {
+        return failure instanceof Failure.BadRequest;
     }
 
     @Override
@@ -406,7 +432,7 @@ public final class ClusterKeyspace implements Keyspace {
         call.session().recordWrite(key, written.version(), written.acknowledged() - written.hintedAcks());
     }
 
-    private static CommandCall atSerialLevel(CommandCall call, Consistency serial) {
+    static CommandCall atSerialLevel(CommandCall call, Consistency serial) {
         return call.child(call.cache(), new Levels(null, null, serial), call::reply);
     }
 
@@ -453,6 +479,7 @@ public final class ClusterKeyspace implements Keyspace {
         }
         sendInBatches(
                 call,
+                call,
                 entries,
                 batch -> new ClientRequest.PutAll(
                         0,
@@ -476,8 +503,9 @@ public final class ClusterKeyspace implements Keyspace {
      *
      * @param each receives each successful result, with the index of its item
      */
-    private <T> void sendInBatches(
+    <T> void sendInBatches(
             CommandCall call,
+            Requester requester,
             List<T> items,
             Function<List<T>, ClientRequest> request,
             ObjIntConsumer<Result> each,
@@ -488,6 +516,7 @@ public final class ClusterKeyspace implements Keyspace {
         }
         batch(
                 call,
+                requester,
                 pending,
                 ClientRequest.MAX_BATCH,
                 indexes -> request.apply(indexes.stream().map(items::get).toList()),
@@ -497,6 +526,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     private void batch(
             CommandCall call,
+            Requester requester,
             Deque<Integer> pending,
             int maxSize,
             Function<List<Integer>, ClientRequest> request,
@@ -506,7 +536,7 @@ public final class ClusterKeyspace implements Keyspace {
         while (indexes.size() < maxSize && !pending.isEmpty()) {
             indexes.add(pending.remove());
         }
-        dispatch(call, request.apply(indexes), reply -> {
+        dispatch(call, requester, request.apply(indexes), reply -> {
             List<Result> results = ((ClientReply.Many) reply).results();
             Failure failure = null;
             int succeeded = 0;
@@ -530,7 +560,8 @@ public final class ClusterKeyspace implements Keyspace {
                 // the stack.
                 call.session()
                         .loop()
-                        .execute(() -> call.runStep(() -> batch(call, pending, size, request, each, callback)));
+                        .execute(() ->
+                                call.runStep(() -> batch(call, requester, pending, size, request, each, callback)));
             } else {
                 fail(call, failure);
             }
@@ -590,6 +621,15 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public <R> void transact(CommandCall call, List<byte[]> keys, TransactionBody<R> work, Consumer<R> callback) {
+        transact(call, keys, work, callback, failure -> failAtomic(call, failure));
+    }
+
+    <R> void transact(
+            CommandCall call,
+            List<byte[]> keys,
+            TransactionBody<R> work,
+            Consumer<R> callback,
+            Consumer<Failure> onFailure) {
         StagedCall<R> task = new StagedCall<>(this, call, keys(call, keys), work);
         task.operation()
                 .transact(
@@ -598,16 +638,19 @@ public final class ClusterKeyspace implements Keyspace {
                         call.nanos(),
                         writeDeadline(call),
                         task,
-                        outcome -> call.runStep(() -> onTransactionEnd(call, outcome, callback)));
+                        outcome -> call.runStep(() -> onTransactionEnd(call, outcome, callback, onFailure)));
     }
 
-    private <R> void onTransactionEnd(
-            CommandCall call, CasOutcome<StagedCall.Outcome<R>> outcome, Consumer<R> callback) {
+    private static <R> void onTransactionEnd(
+            CommandCall call,
+            CasOutcome<StagedCall.Outcome<R>> outcome,
+            Consumer<R> callback,
+            Consumer<Failure> onFailure) {
         if (outcome instanceof CasOutcome.Done<StagedCall.Outcome<R>> done) {
             done.result().written().forEach(key -> recordWrite(call, key, done));
             done.result().onCommit().accept(callback);
         } else if (!call.hasReplied()) {
-            failAtomic(call, ((CasOutcome.Failed<?>) outcome).failure());
+            onFailure.accept(((CasOutcome.Failed<?>) outcome).failure());
         }
     }
 
@@ -661,8 +704,31 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public <R> void updateEach(
             CommandCall call, List<byte[]> keys, UpdateFunction<R> change, Consumer<List<R>> callback) {
-        List<Key> all = keys(call, keys);
-        updateFrom(call, all, 0, change, new ArrayList<>(Collections.nCopies(all.size(), null)), callback);
+        Runnable separately = () -> updateFrom(
+                call, keys(call, keys), 0, change, new ArrayList<>(Collections.nCopies(keys.size(), null)), callback);
+        Consistency level = change.isDeletion() && keys.size() > 1 && keys.size() <= TransactionFunction.MAX_KEYS
+                ? serialLevelOfWrites(call)
+                : null;
+        // A regional delete must also remove the values that only other regions hold, which a transaction does not see.
+        if (level == null
+                || (level.equals(Consistency.LOCAL_SERIAL) && !data.ring().hasOneRegion())) {
+            separately.run();
+            return;
+        }
+        TransactionBody<List<R>> work = staged -> {
+            List<R> results = new ArrayList<>();
+            staged.updateEach(call, keys, change, results::addAll);
+            return results;
+        };
+        transact(atSerialLevel(call, level), keys, work, callback, failure -> {
+            // Intents contain the previous values, so a full disk may have space only for tombstones.
+            if (exceedsLimits(failure)
+                    || (failure instanceof Failure.StorageFailed && failure.effect() == Failure.Effect.NONE)) {
+                separately.run();
+            } else {
+                failDeletion(call, failure, DELETE_WITHOUT_MAJORITY);
+            }
+        });
     }
 
     private <R> void updateFrom(
@@ -713,7 +779,7 @@ public final class ClusterKeyspace implements Keyspace {
                         && call.levels().mayDeleteWithoutMajority()) {
                     deleteWithoutMajority(call, keys, failedIndexes, change, results, next);
                 } else {
-                    failDeletion(call, failure, "delete without a majority: MURMUR LEVEL WRITE one");
+                    failDeletion(call, failure, DELETE_WITHOUT_MAJORITY);
                 }
             });
         }
@@ -734,6 +800,7 @@ public final class ClusterKeyspace implements Keyspace {
         Map<Key, KeyChange> changes = new HashMap<>();
         Runnable delete = () -> sendInBatches(
                 call,
+                call,
                 selected,
                 batch -> new ClientRequest.DeleteAll(
                         0, 0, writeDeadline(call), batch, call.levels().write(), false, null),
@@ -744,6 +811,7 @@ public final class ClusterKeyspace implements Keyspace {
                 },
                 callback);
         sendInBatches(
+                call,
                 call,
                 selected,
                 batch -> new ClientRequest.GetAll(0, 0, readDeadline(call), batch, Consistency.ONE, false),

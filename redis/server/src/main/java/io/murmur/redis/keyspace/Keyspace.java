@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,8 @@ public interface Keyspace {
 
     /**
      * Reads several keys. The results match the order of the keys, with null for a missing key. Fails if the values
-     * exceed {@link #MAX_VALUE_BYTES} in total. At a serial read level, the values are a snapshot.
+     * exceed {@link #MAX_VALUE_BYTES} in total. At a majority level, the values are a snapshot, up to the limits of a
+     * transaction.
      */
     void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback);
 
@@ -56,6 +58,27 @@ public interface Keyspace {
     /** Reads keys as {@link #getAll} does, and applies a pure function that may use {@link #pages}, on any thread. */
     <R> void readAll(
             CommandCall call, List<byte[]> keys, Function<List<Cell.@Nullable Live>, R> reader, Consumer<R> callback);
+
+    /**
+     * Reads keys as {@link #readAll} does, but need not take a snapshot if the first existing value is a candidate. The
+     * caller must then check atomically that the earlier keys are still absent.
+     */
+    default void findFirst(
+            CommandCall call,
+            List<byte[]> keys,
+            Predicate<Cell.Live> isCandidate,
+            Consumer<List<Cell.@Nullable Live>> callback) {
+        readAll(call, keys, cells -> cells, callback);
+    }
+
+    /**
+     * Runs a handler whose reads depend on each other, in a transaction if {@link #getAll} would return a snapshot.
+     *
+     * @param keys the keys that are known in advance
+     */
+    default void readAtomically(CommandCall call, List<byte[]> keys, Command.Handler handler) {
+        handler.run(call);
+    }
 
     /**
      * Runs a pure function that uses the {@link #pages} of a root that was read earlier, on any thread. The pages
@@ -87,7 +110,7 @@ public interface Keyspace {
         return uploaded != null ? uploaded : StringValue.encode(string, pages);
     }
 
-    /** Counts the keys that exist. A repeated key is counted each time. */
+    /** Counts the keys that {@link #getAll} would find. A repeated key is counted each time. */
     void count(CommandCall call, List<byte[]> keys, LongConsumer callback);
 
     /**
@@ -114,7 +137,10 @@ public interface Keyspace {
     /** Applies a function to a key as a linearizable read-modify-write operation. */
     <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback);
 
-    /** Applies a function to each key in a separate atomic operation. The results match the order of the keys. */
+    /**
+     * Applies a function to each key in a separate atomic operation. The results match the order of the keys. A
+     * {@linkplain UpdateFunction#isDeletion deletion} at a majority level is one transaction, up to its limits.
+     */
     <R> void updateEach(CommandCall call, List<byte[]> keys, UpdateFunction<R> change, Consumer<List<R>> callback);
 
     /**

@@ -54,7 +54,8 @@ public record Levels(
                 && matchesAtomicLevel(write == null ? cache.writeLevel() : write, hasOneRegion);
     }
 
-    private boolean matchesAtomicLevel(Consistency level, boolean hasOneRegion) {
+    /** Returns whether a level needs the same majority as {@linkplain #atomic atomic} operations. */
+    public boolean matchesAtomicLevel(Consistency level, boolean hasOneRegion) {
         boolean isLocal = level.equals(Consistency.LOCAL_QUORUM) || level.equals(Consistency.LOCAL_SERIAL);
         boolean isMajority = isLocal || level.equals(Consistency.QUORUM) || level.equals(Consistency.SERIAL);
         return isMajority && (hasOneRegion || isLocal == isLocalSerial());

@@ -55,7 +55,6 @@ final class ListAppendClient implements AutoCloseable {
     private enum Form {
         COMMAND,
         MSET,
-        /** Reads each key separately. */
         MGET,
         MULTI,
         EVAL,
@@ -220,20 +219,16 @@ final class ListAppendClient implements AutoCloseable {
     private void record(Call call, long startNanos, Outcome outcome, @Nullable List<ListOperation> results) {
         List<ListOperation> all = results == null ? call.request().operations() : results;
         long endNanos = now();
-
-        for (List<ListOperation> operations :
-                call.form() == Form.MGET ? all.stream().map(List::of).toList() : List.of(all)) {
-            // A new connection can keep the name: it starts after the committed requests of the old one have ended.
-            history.add(new ListTransaction(
-                    call.form() + " " + history.size() + " of " + name,
-                    name,
-                    call.form() == Form.MULTI || call.form() == Form.EVAL_WITHOUT_KEYS,
-                    operations,
-                    false,
-                    startNanos,
-                    endNanos,
-                    outcome));
-        }
+        // A new connection can keep the name: it starts after the committed requests of the old one have ended.
+        history.add(new ListTransaction(
+                call.form() + " " + history.size() + " of " + name,
+                name,
+                call.form() == Form.MULTI || call.form() == Form.EVAL_WITHOUT_KEYS,
+                all,
+                false,
+                startNanos,
+                endNanos,
+                outcome));
     }
 
     @Override

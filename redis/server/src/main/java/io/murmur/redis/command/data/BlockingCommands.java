@@ -20,6 +20,7 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -289,6 +290,7 @@ final class BlockingCommands {
     private final class PendingPop extends BlockingCall {
         private final List<byte[]> keys;
         private final StoredCollection.Decoder<? extends StoredCollection> decoder;
+        private final String type;
         private final long minSize;
         private final PopAction popAction;
 
@@ -304,13 +306,14 @@ final class BlockingCommands {
             super(call, waiters, family, keys, minSize, timeoutMillis, emptyReply);
             this.keys = keys;
             this.decoder = decoder;
+            this.type = family == CommandFamily.LIST ? "list" : "zset";
             this.minSize = minSize;
             this.popAction = popAction;
         }
 
         @Override
         protected void poll(CommandCall part) {
-            keyspace.readAll(part, keys, cells -> cells, found -> {
+            keyspace.findFirst(part, keys, cell -> ValueType.name(cell).equals(type), found -> {
                 List<byte[]> absent = new ArrayList<>();
                 for (int index = 0; index < keys.size(); index++) {
                     int size = size(part, keys.get(index), found.get(index));

@@ -80,7 +80,7 @@ public final class CollectionAccessor<C extends StoredCollection> implements Ope
         return CollectionParts.reply(keyspace, call, key, decoder, collection, selection);
     }
 
-    /** Reads several collections independently, and replies with the function's result. */
+    /** Reads several collections as {@link Keyspace#getAll} does, and replies with the function's result. */
     public void readAll(CommandCall call, List<byte[]> keys, Function<List<C>, Reply> toReply) {
         keyspace.readAll(
                 call,

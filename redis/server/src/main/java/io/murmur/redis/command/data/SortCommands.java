@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements SORT and SORT_RO for lists, sets and sorted sets. With STORE, the command is a transaction. Otherwise,
- * the source and the keys referenced by BY and GET are read independently.
+ * Implements SORT and SORT_RO for lists, sets and sorted sets. With STORE, the command is a transaction. At a majority
+ * level, so is one whose BY or GET patterns read other keys.
  */
 public final class SortCommands implements CommandGroup {
 
@@ -83,9 +83,17 @@ public final class SortCommands implements CommandGroup {
         byte[] source = call.request().argument(1);
         byte[] target = options.target();
         if (target != null && !call.isStaged()) {
-            keyspace.runAtomically(call, List.of(source, target), staged -> sort(staged, options));
-            return;
+            keyspace.runAtomically(call, List.of(source, target), staged -> readAndSort(staged, options));
+        } else if (options.weights() != null || !options.getPatterns().stream().allMatch(SortPattern::isElement)) {
+            keyspace.readAtomically(call, List.of(source), part -> readAndSort(part, options));
+        } else {
+            readAndSort(call, options);
         }
+    }
+
+    private void readAndSort(CommandCall call, SortOptions options) {
+        byte[] source = call.request().argument(1);
+        byte[] target = options.target();
         keyspace.read(
                 call,
                 source,

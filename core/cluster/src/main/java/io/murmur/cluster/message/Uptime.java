@@ -1,0 +1,10 @@
+package io.murmur.cluster.message;
+
+/**
+ * A reading of one process's monotonic clock. It only orders the events of that process, so the rate of the clock does
+ * not matter.
+ *
+ * @param process an id that changes when the node restarts
+ * @param nanos the time since the process started
+ */
+public record Uptime(long process, long nanos) {}

@@ -1,0 +1,75 @@
+package io.murmur.engine;
+
+import io.murmur.cluster.Requester;
+import io.murmur.cluster.atomic.SnapshotRead;
+import io.murmur.cluster.message.ChangeTimes;
+import io.murmur.cluster.message.ClockMessage;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.Uptime;
+import io.murmur.model.Clock;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides this node's {@link Uptime}, and keeps the last one received from each peer, for {@link SnapshotRead}. They
+ * arrive with replies to reads, and with clock probes while there are no reads. Thread-safe.
+ */
+final class Uptimes {
+
+    private final Map<NodeId, Uptime> peers = new ConcurrentHashMap<>();
+    private final Clock clock;
+    private final long process;
+    private final long originNanos;
+
+    Uptimes(Clock clock) {
+        this.clock = clock;
+        this.originNanos = clock.monotonicNanos();
+        // After a reboot, the monotonic clock alone could repeat a value.
+        this.process = originNanos ^ Long.reverse(clock.wallMillis());
+    }
+
+    Uptime now() {
+        return new Uptime(process, clock.monotonicNanos() - originNanos);
+    }
+
+    /** Adds this node's uptime to a clock probe, if the cluster version has that field. */
+    Message addTo(Message message, @Nullable Ring ring) {
+        return message instanceof ClockMessage.Probe probe && ring != null && ring.version() >= ClusterVersion.V6
+                ? new ClockMessage.Probe(probe.id(), probe.hasChanged(), now())
+                : message;
+    }
+
+    /** Records the uptime in a message, if it has one. A reordered message is harmless: its uptime has passed too. */
+    void receivedFrom(NodeId node, Message message) {
+        Uptime uptime = switch (message) {
+            case DigestsCompared reply -> uptimeOf(reply.times());
+            case PeerReply.DigestReply reply -> uptimeOf(reply.times());
+            case PeerReply.ReadReply reply -> uptimeOf(reply.times());
+            case ClockMessage.Probe probe -> probe.uptime();
+            default -> null;
+        };
+        if (uptime != null) {
+            peers.put(node, uptime);
+        }
+    }
+
+    private static @Nullable Uptime uptimeOf(@Nullable ChangeTimes times) {
+        return times == null ? null : times.now();
+    }
+
+    /** Forgets the nodes that are not members. */
+    void ringChanged(Ring ring) {
+        peers.keySet().removeIf(node -> ring.member(node) == null);
+    }
+
+    SnapshotRead startRead(int keys, Requester client, Ring ring) {
+        return new SnapshotRead(keys, client, now().nanos(), new HashMap<>(peers), ring.epoch());
+    }
+}

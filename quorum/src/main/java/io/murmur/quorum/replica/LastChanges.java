@@ -1,0 +1,96 @@
+package io.murmur.quorum.replica;
+
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.RingSource;
+import io.murmur.cluster.message.ChangeTimes;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.Uptime;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.ClusterVersion;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records when the keys of one shard last changed in its storage, for {@link io.murmur.cluster.atomic.SnapshotRead}.
+ * Each key shares two entries with other keys, as in a count-min sketch. A time can therefore be too late, which costs a
+ * multi-key read its second round, but never too early. Use it only on the shard's thread.
+ */
+public final class LastChanges implements CellObserver {
+
+    private static final int INDEX_BITS = 15;
+    private static final int SLOTS_PER_RANGE = 64;
+
+    private final long[] nanosByHash = new long[1 << INDEX_BITS];
+    private final long[] nanosByRange = new long[Slots.COUNT / SLOTS_PER_RANGE];
+    private final Supplier<Uptime> uptime;
+    private final RingSource ring;
+
+    /** Creates a table, which must observe the storage before it changes. */
+    public LastChanges(Supplier<Uptime> uptime, RingSource ring) {
+        this.uptime = uptime;
+        this.ring = ring;
+    }
+
+    @Override
+    public void overwritten(Key key, Cell written, boolean isVisible) {
+        changed(key, null, written);
+    }
+
+    @Override
+    public void changed(Key key, @Nullable Cell previous, Cell current) {
+        long nanos = uptime.get().nanos();
+        nanosByHash[firstIndex(key)] = nanos;
+        nanosByHash[secondIndex(key)] = nanos;
+    }
+
+    @Override
+    public void changed(int firstSlot, int lastSlot) {
+        Arrays.fill(
+                nanosByRange,
+                firstSlot / SLOTS_PER_RANGE,
+                lastSlot / SLOTS_PER_RANGE + 1,
+                uptime.get().nanos());
+    }
+
+    private static int firstIndex(Key key) {
+        return (key.hashCode() * 0x9E3779B9) >>> (Integer.SIZE - INDEX_BITS);
+    }
+
+    private static int secondIndex(Key key) {
+        return ((key.hashCode() + key.slot()) * 0x85EBCA6B) >>> (Integer.SIZE - INDEX_BITS);
+    }
+
+    /** Returns an uptime, in nanoseconds, after which a key has not changed. Call it after reading the key. */
+    public long nanosOf(Key key) {
+        return Math.max(
+                nanosByRange[key.slot() / SLOTS_PER_RANGE],
+                Math.min(nanosByHash[firstIndex(key)], nanosByHash[secondIndex(key)]));
+    }
+
+    /** Returns the change times of keys that have been read, or null if the cluster version has no such field. */
+    @Nullable
+    ChangeTimes timesOf(List<Key> keys) {
+        if (ring.current().version() < ClusterVersion.V6) {
+            return null;
+        }
+        List<Long> nanos = new ArrayList<>(keys.size());
+        keys.forEach(key -> nanos.add(nanosOf(key)));
+        return new ChangeTimes(uptime.get(), nanos);
+    }
+
+    /** Adds the change time to the reply to a read. Returns other replies unmodified. */
+    public PeerReply addTo(PeerReply reply, Key key) {
+        return switch (reply) {
+            case PeerReply.ReadReply it ->
+                new PeerReply.ReadReply(it.id(), it.epoch(), it.cell(), it.settledState(), timesOf(List.of(key)));
+            case PeerReply.DigestReply it ->
+                new PeerReply.DigestReply(it.id(), it.epoch(), it.digest(), it.settledState(), timesOf(List.of(key)));
+            default -> reply;
+        };
+    }
+}

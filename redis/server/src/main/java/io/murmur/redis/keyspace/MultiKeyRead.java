@@ -1,0 +1,150 @@
+package io.murmur.redis.keyspace;
+
+import io.murmur.cluster.atomic.SnapshotRead;
+import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.redis.backend.DataBackend;
+import io.murmur.redis.resp.CommandException;
+import io.murmur.redis.session.CommandCall;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the keys of one command. At a majority level, it runs the rounds of a {@link SnapshotRead}. Confined to the
+ * connection's event loop.
+ */
+final class MultiKeyRead {
+
+    private static final TypedValue NO_VALUE = TypedValue.string(new byte[0]);
+
+    private final ClusterKeyspace keyspace;
+    private final DataBackend data;
+    private final CommandCall call;
+    private final List<byte[]> arguments;
+    private final List<Key> keys;
+    private final List<Cell.@Nullable Live> found;
+    private final Consumer<List<Cell.@Nullable Live>> callback;
+
+    private boolean keepsValues = true;
+    private @Nullable Predicate<Cell.Live> isCandidate;
+    private long valueBytes;
+
+    MultiKeyRead(
+            ClusterKeyspace keyspace,
+            DataBackend data,
+            CommandCall call,
+            List<byte[]> arguments,
+            Consumer<List<Cell.@Nullable Live>> callback) {
+        this.keyspace = keyspace;
+        this.data = data;
+        this.call = call;
+        this.arguments = arguments;
+        this.keys = keyspace.keys(call, arguments);
+        this.found = new ArrayList<Cell.@Nullable Live>(Collections.nCopies(keys.size(), null));
+        this.callback = callback;
+    }
+
+    /** Returns the cells with empty values, so that their total size is not limited. */
+    MultiKeyRead withoutValues() {
+        keepsValues = false;
+        return this;
+    }
+
+    /** Needs no snapshot if the first existing value passes a test; see {@link Keyspace#findFirst}. */
+    MultiKeyRead stoppingAt(Predicate<Cell.Live> test) {
+        isCandidate = test;
+        return this;
+    }
+
+    void start() {
+        Consistency level = keys.size() > 1 ? keyspace.serialLevelOfReads(call) : null;
+        if (level != null && ClusterKeyspace.readLevel(call).isSerial()) {
+            readInTransaction(level, null);
+        } else if (level == null || keys.size() > TransactionFunction.MAX_KEYS) {
+            readEach(null, true, this::complete);
+        } else {
+            readRound(data.startSnapshotRead(keys.size(), call), level, true);
+        }
+    }
+
+    private void readRound(SnapshotRead snapshot, Consistency level, boolean isFirst) {
+        readEach(snapshot, isFirst, () -> {
+            switch (hasCandidate()
+                    ? SnapshotRead.Next.RETURN
+                    : snapshot.endRound(data.ring().epoch(), keyspace.wallMillis())) {
+                case RETURN -> complete();
+                case READ_AGAIN -> readRound(snapshot, level, false);
+                case USE_TRANSACTION -> readInTransaction(level, this::complete);
+            }
+        });
+    }
+
+    private boolean hasCandidate() {
+        return isCandidate != null
+                && found.stream().filter(Objects::nonNull).limit(1).anyMatch(isCandidate);
+    }
+
+    private void readEach(@Nullable SnapshotRead snapshot, boolean countsAsAccess, Runnable onDone) {
+        valueBytes = 0;
+        keyspace.sendInBatches(
+                call,
+                snapshot == null ? call : snapshot,
+                keys,
+                batch -> new ClientRequest.GetAll(
+                        0, 0, keyspace.readDeadline(call), batch, call.levels().read(), countsAsAccess),
+                (result, index) -> {
+                    ClientReply.Value value = (ClientReply.Value) result;
+                    call.session().tracking().readVersion(keys.get(index), value.seen(), value.cell());
+                    if (snapshot != null) {
+                        snapshot.add(index, value);
+                    }
+                    set(index, Placeholders.toNull(value.cell()));
+                },
+                onDone);
+    }
+
+    private void readInTransaction(Consistency level, @Nullable Runnable onTooLarge) {
+        keyspace.transact(
+                ClusterKeyspace.atSerialLevel(call, level),
+                arguments,
+                staged -> keys.stream().map(staged::currentCell).toList(),
+                cells -> {
+                    valueBytes = 0;
+                    for (int index = 0; index < cells.size(); index++) {
+                        set(index, cells.get(index) instanceof Cell.Live live ? live : null);
+                    }
+                    complete();
+                },
+                failure -> {
+                    if (onTooLarge != null && ClusterKeyspace.exceedsLimits(failure)) {
+                        onTooLarge.run();
+                    } else {
+                        ClusterKeyspace.fail(call, failure);
+                    }
+                });
+    }
+
+    private void set(int index, Cell.@Nullable Live cell) {
+        Cell.Live kept = cell == null || keepsValues ? cell : cell.withValue(NO_VALUE);
+        found.set(index, kept);
+        valueBytes += kept == null ? 0 : kept.value().length();
+        if (valueBytes > Keyspace.MAX_VALUE_BYTES) {
+            throw new CommandException("ERR the requested values exceed " + Keyspace.MAX_VALUE_BYTES
+                    + " bytes in total; request fewer keys at a time");
+        }
+    }
+
+    private void complete() {
+        callback.accept(found);
+    }
+}
