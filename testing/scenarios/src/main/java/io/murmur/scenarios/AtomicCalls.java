@@ -53,8 +53,23 @@ final class AtomicCalls {
      * @param isLocal whether to use LOCAL_SERIAL and LOCAL_QUORUM instead of SERIAL and QUORUM
      */
     AtomicCalls(Engine engine, NodeEnvironment environment, boolean usesSerialGets, boolean isLocal) {
-        this.serialLevel = isLocal ? Consistency.LOCAL_SERIAL : Consistency.SERIAL;
-        this.plainLevel = isLocal ? Consistency.LOCAL_QUORUM : Consistency.QUORUM;
+        this(
+                engine,
+                environment,
+                usesSerialGets,
+                isLocal ? Consistency.LOCAL_SERIAL : Consistency.SERIAL,
+                isLocal ? Consistency.LOCAL_QUORUM : Consistency.QUORUM);
+    }
+
+    /** Creates an adapter with the given levels for atomic actions and for all others. */
+    AtomicCalls(
+            Engine engine,
+            NodeEnvironment environment,
+            boolean usesSerialGets,
+            Consistency serialLevel,
+            Consistency plainLevel) {
+        this.serialLevel = serialLevel;
+        this.plainLevel = plainLevel;
         this.usesSerialGets = usesSerialGets;
         this.engine = engine;
         this.environment = environment;

@@ -227,6 +227,27 @@ final class MurmurProcess implements SimulatedProcess {
         return operation;
     }
 
+    /** Like {@link #change}, but puts and deletes run at TWO, so they are plain writes. */
+    void changePlainly(
+            Key key,
+            RegisterAction action,
+            Duration timeout,
+            @Nullable IdempotencyKey origin,
+            Consumer<RegisterOperation.Result> callback) {
+        new AtomicCalls(engine, environment, false, Consistency.SERIAL, Consistency.TWO)
+                .call(key, action, monotonicNanos() + timeout.toNanos(), origin, callback);
+    }
+
+    /** Runs the request of a client whose connection the node can observe, like that of a Redis client. */
+    void call(ClientRequest request, Requester requester, Consumer<ClientReply> callback) {
+        engine.call(
+                mutant.mutateClientRequest(request, environment),
+                monotonicNanos(),
+                requester,
+                environment.shard(),
+                callback);
+    }
+
     /** Sets the {@link InterceptedAtomicBackend#gate}. */
     void setPageGate(BiConsumer<Object, Runnable> gate) {
         pageGate = gate;

@@ -22,6 +22,7 @@ import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.ClockMessage.Reading;
 import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -63,6 +64,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
+import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
@@ -99,6 +101,7 @@ import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.lock.Permits;
 import io.murmur.protocol.wire.ViewCodec;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.call.RequestRouter;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.transaction.Decide;
@@ -110,6 +113,7 @@ import io.murmur.simulation.QueueWorkload;
 import io.murmur.simulation.SimulatedProcess;
 import io.murmur.storage.ReplicaStore;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
@@ -2147,7 +2151,15 @@ enum Mutant {
                         .value();
                 Cell cell = new Cell.Live(it.cell().version(), Cell.NEVER, value);
                 return new PeerRequest.Accept(
-                        it.id(), it.epoch(), it.deadlineNanos(), it.key(), cell, it.links(), it.next(), it.basis());
+                        it.id(),
+                        it.epoch(),
+                        it.deadlineNanos(),
+                        it.key(),
+                        cell,
+                        it.links(),
+                        it.next(),
+                        it.basis(),
+                        it.isBlind());
             }
             return request;
         }
@@ -2312,15 +2324,164 @@ enum Mutant {
     },
 
     /** A proposer stores its conditional proposal without waiting for a peer to accept it. */
-    STORE_UNCONFIRMED_PROPOSAL("StaleCoordinatorTest#mutantAcquiresTakenLock") {
+    STORE_UNCONFIRMED_PROPOSAL("StaleCoordinatorTest#idleCoordinatorDoesNotAcquireTakenLock") {
         @Override
         NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-            return environment.withNetwork((to, message) -> {
-                if (message instanceof PeerRequest.Accept accept && accept.basis() != null) {
-                    environment.network().send(accept.cell().version().node(), accept.unconditional());
+            return storingUnconfirmed(environment, PeerRequest.Accept.class);
+        }
+    },
+
+    /** A write batch stores its conditional proposals locally without waiting for a peer to accept them. */
+    STORE_UNCONFIRMED_BATCH("StaleCoordinatorTest#mutantAcquiresTakenLock") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            return storingUnconfirmed(environment, StoreWrites.class);
+        }
+    },
+
+    /** A put at QUORUM is a plain write to two replicas. */
+    PLAIN_MAJORITY_WRITE("MajorityWriteTest#putThatRacesWithAnIncrementTakesEffectOnce") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Put put && Consistency.QUORUM.equals(put.level())
+                    ? rewritten(put, Consistency.TWO, put.origin())
+                    : request;
+        }
+    },
+
+    /** An acceptor accepts a put or delete even though its cell is newer than the parent that the proposal names. */
+    IGNORE_CONDITION_OF_WRITE("MajorityWriteTest#putThroughStaleReplicaDoesNotHideAnOperationFromItsRetry") {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            return request instanceof PeerRequest.Accept accept && accept.isBlind() ? accept.unconditional() : request;
+        }
+    },
+
+    /** The cell of a put or delete names no parent. */
+    OMIT_PARENT_OF_WRITE("MajorityWriteTest#retryFindsItsResultBehindAPut") {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            return withoutParent(request, parent -> true);
+        }
+    },
+
+    /** A search that reaches an upper bound instead of a parent concludes that the operation was not applied. */
+    TREAT_BOUND_AS_NOT_APPLIED("MajorityWriteTest#retryIsNotAppliedAgainBehindABound") {
+        @Override
+        PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
+            return withoutParent(request, Version::isSynthetic);
+        }
+    },
+
+    /** A search that reaches a cell without a link concludes that the operation was not applied. */
+    TREAT_MISSING_LINK_AS_NOT_APPLIED("MajorityWriteTest#attemptIsNotAppliedAgainAfterTheLinksAreLost") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return message instanceof PeerReply.Promised it
+                    ? new PeerReply.Promised(
+                            it.id(),
+                            it.epoch(),
+                            it.cell(),
+                            it.settled(),
+                            it.links(),
+                            it.applied(),
+                            List.of(),
+                            it.history())
+                    : message;
+        }
+    },
+
+    /** The id of a first attempt is ignored, so it takes the fast path or a prepared ballot without an ancestry search. */
+    SKIP_SEARCH_FOR_FIRST_ATTEMPT("MajorityWriteTest#firstAttemptAfterItsRetryIsNotAppliedAgain") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.AtomicUpdate it
+                            && it.origin() != null
+                            && !it.origin().isRetry()
+                    ? new ClientRequest.AtomicUpdate(it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.operation())
+                    : request;
+        }
+    },
+
+    /** The id of an operation does not advance the clock that generates ballots. */
+    PROPOSE_BELOW_THE_ID("MajorityWriteTest#retryFindsOperationOfClientWhoseClockIsAhead") {
+        @Override
+        NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+            // Runs after the engine has started.
+            environment.shard().execute(() -> {
+                CallTimes times = ((MurmurProcess) process)
+                        .engine()
+                        .shards()
+                        .getFirst()
+                        .quorum()
+                        .context()
+                        .times();
+                try {
+                    Field clock = CallTimes.class.getDeclaredField("hybridClock");
+                    clock.setAccessible(true);
+                    clock.set(times, new HybridClock(environment.id(), environment.clock(), Duration.ofSeconds(1)));
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException("a field of CallTimes has changed; update " + this, e);
                 }
-                environment.network().send(to, message);
             });
+            return environment;
+        }
+    },
+
+    /** Replicas do not recognize that two puts have the same client, so the earlier one can replace the later one. */
+    REORDER_WRITES_OF_CLIENT("MajorityWriteTest#earlierPutOfAClientDoesNotReplaceItsLaterOne") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Put put
+                            && put.origin() instanceof IdempotencyKey id
+                            && id.hasClientId()
+                    ? rewritten(
+                            put,
+                            put.level(),
+                            new IdempotencyKey(
+                                    id.version(),
+                                    id.sinceNanos(),
+                                    id.isRetry(),
+                                    id.version().timestamp()))
+                    : request;
+        }
+    },
+
+    /** A write is forwarded without its id, so the sender cannot find it when it takes over. */
+    FORWARD_WITHOUT_ID("MajorityWriteTest#forwardedPutIsNotAppliedAgainIfItsReplyIsLost") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return message instanceof ForwardedOperation it
+                    ? new ForwardedOperation(it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), null)
+                    : message;
+        }
+    },
+
+    /** A replica may start a forwarded write for as long as any request, although it cannot see the client. */
+    FORWARD_WITH_LONG_DEADLINE("MajorityWriteTest#forwardedPutDoesNotStartAfterItsClientGaveUp") {
+        @Override
+        Message mutateSentMessage(Message message) {
+            return message instanceof ForwardedOperation it
+                    ? new ForwardedOperation(
+                            it.id(),
+                            it.epoch(),
+                            it.deadlineNanos() + Duration.ofSeconds(10).toNanos(),
+                            it.key(),
+                            it.cell(),
+                            it.origin())
+                    : message;
+        }
+    },
+
+    /** The id that a node gives to a put counts as the client's, so the node may start it after the client gave up. */
+    TAKE_OVER_ABANDONED_WRITE("MajorityWriteTest#forwardedPutDoesNotStartAfterItsClientGaveUp") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            Clock clock = environment.clock();
+            Version id = new Version(Version.before(clock.wallMillis()).timestamp(), environment.id());
+            return request instanceof ClientRequest.Put put && put.origin() == null
+                    ? rewritten(put, put.level(), new IdempotencyKey(id, clock.monotonicNanos(), false, id.timestamp()))
+                    : request;
         }
     },
 
@@ -2341,7 +2502,7 @@ enum Mutant {
     },
 
     /** An acceptor ignores the operation IDs of a conditional proposal, and so accepts one that it already knows. */
-    ACCEPT_KNOWN_OPERATION("StaleCoordinatorTest#firstAttemptAfterItsRetryIsNotAppliedAgain") {
+    ACCEPT_KNOWN_OPERATION("StaleCoordinatorTest#peerRejectsKnownOperationBeforeClusterVersion6") {
         @Override
         PeerRequest mutatePeerRequest(PeerRequest request, RingSource rings) {
             if (!(request instanceof PeerRequest.Accept it) || it.basis() == null) {
@@ -2351,7 +2512,15 @@ enum Mutant {
                     .map(link -> new PeerReply.ProposalRecord(link.version(), link.basis(), List.of()))
                     .toList();
             return new PeerRequest.Accept(
-                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next(), it.basis());
+                    it.id(),
+                    it.epoch(),
+                    it.deadlineNanos(),
+                    it.key(),
+                    it.cell(),
+                    links,
+                    it.next(),
+                    it.basis(),
+                    it.isBlind());
         }
     },
 
@@ -2941,7 +3110,7 @@ enum Mutant {
     OMIT_KEY_HISTORY("RetriedOperationTest#mutantWithoutHistoryCannotDetermineTheOutcome") {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
-            callback.accept(reply instanceof PeerReply.Promised promised ? withEvidence(promised, List.of()) : reply);
+            callback.accept(reply instanceof PeerReply.Promised it ? withHistory(it, PeerReply.History.NONE) : reply);
         }
     },
 
@@ -3206,7 +3375,15 @@ enum Mutant {
                                     .toList()))
                     .toList();
             return new PeerRequest.Accept(
-                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next(), it.basis());
+                    it.id(),
+                    it.epoch(),
+                    it.deadlineNanos(),
+                    it.key(),
+                    it.cell(),
+                    links,
+                    it.next(),
+                    it.basis(),
+                    it.isBlind());
         }
     },
 
@@ -3688,6 +3865,48 @@ enum Mutant {
                 origin);
     }
 
+    private static ClientRequest rewritten(
+            ClientRequest.Put put, @Nullable Consistency level, @Nullable IdempotencyKey origin) {
+        return new ClientRequest.Put(
+                put.id(),
+                put.epoch(),
+                put.deadlineNanos(),
+                put.key(),
+                put.value(),
+                put.timeToLiveMillis(),
+                level,
+                put.sloppy(),
+                put.traced(),
+                origin,
+                put.tags());
+    }
+
+    /** Returns an environment whose node also stores the conditional proposals that it sends in one type of message. */
+    private static NodeEnvironment storingUnconfirmed(NodeEnvironment environment, Class<? extends Message> type) {
+        return environment.withNetwork((to, message) -> {
+            for (Message part : WriteBatches.parts(message)) {
+                if (type.isInstance(message) && part instanceof PeerRequest.Accept accept && accept.basis() != null) {
+                    environment.network().send(environment.id(), accept.unconditional());
+                }
+            }
+            environment.network().send(to, message);
+        });
+    }
+
+    /** Removes a matching parent from the links that the proposal of a put or delete carries. */
+    private static PeerRequest withoutParent(PeerRequest request, Predicate<Version> matches) {
+        if (!(request instanceof PeerRequest.Accept it) || !it.isBlind()) {
+            return request;
+        }
+        List<PeerReply.ProposalRecord> links = it.links().stream()
+                .map(link -> link.basis() != null && matches.test(link.basis())
+                        ? new PeerReply.ProposalRecord(link.version(), null, link.operations())
+                        : link)
+                .toList();
+        return new PeerRequest.Accept(
+                it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), links, it.next(), it.basis(), true);
+    }
+
     /** Changes the opcode of a view request to one without parameters. */
     private static ClientRequest replacing(ClientRequest request, ViewOperation.Opcode from, ViewOperation.Opcode to) {
         return request instanceof ClientRequest.View it && it.operation().type() == from
@@ -3929,7 +4148,8 @@ enum Mutant {
                         accept.cell(),
                         accept.links(),
                         accept.next(),
-                        accept.basis());
+                        accept.basis(),
+                        accept.isBlind());
         };
     }
 

@@ -135,7 +135,9 @@ class BelowDiskFloorTest {
         start(mutant);
         cluster.apply(node, A, new RegisterAction.Write("old", 0, false));
         fill(nodes.subList(1, 3));
-        assertRejected(write(A, "new value"));
+        RegisterAction write = new RegisterAction.Write("new value", 0, false);
+        assertRejected(cluster.<RegisterOperation.Result>inProcess(
+                node, (process, done) -> process.changePlainly(A, write, TIMEOUT, null, done)));
 
         RegisterOperation.Result read = cluster.inProcess(node, (process, done) -> process.get(A, TIMEOUT, done));
 

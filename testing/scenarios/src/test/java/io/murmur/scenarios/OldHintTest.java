@@ -91,7 +91,7 @@ class OldHintTest {
                         key,
                         TypedValue.string(new byte[] {1}),
                         ClientRequest.TTL_NONE,
-                        Consistency.QUORUM));
+                        Consistency.TWO));
         assertThat(written).isInstanceOf(ClientReply.Written.class);
         world.run(Duration.ofSeconds(3));
         world.kill(hintHolder);

@@ -161,6 +161,8 @@ class OverwrittenProposalTest {
             world.runInProcess(randomNode(), node -> {
                 if (action instanceof RegisterAction.Read) {
                     node.get(KEY, TIMEOUT, callback);
+                } else if (action instanceof RegisterAction.Write) {
+                    ((MurmurProcess) node).changePlainly(KEY, action, TIMEOUT, null, callback);
                 } else {
                     node.change(KEY, action, TIMEOUT, null, callback);
                 }

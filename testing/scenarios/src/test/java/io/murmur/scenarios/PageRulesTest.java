@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.datatypes.page.OwnerRecord;
 import io.murmur.datatypes.page.PageCounter;
 import io.murmur.datatypes.page.PageKeys;
@@ -96,7 +95,7 @@ class PageRulesTest {
     }
 
     private static boolean isPlainWrite(Message message) {
-        return message instanceof StoreWrites || message instanceof PeerRequest.Write;
+        return message instanceof PeerRequest.Write;
     }
 
     @ParameterizedTest
@@ -169,7 +168,8 @@ class PageRulesTest {
     void writesNoPageBeforeTheCommitAfterLosingAConflict(Mutant given) {
         start(given);
         for (NodeId node : List.of(writer, writer, writer, reader, writer, writer)) {
-            // The writer's third change has prepared a ballot, which the reader's change preempts.
+            // The writer misses the reader's change, so its next proposal is rejected.
+            dropProposalsToWriter();
             cluster.append(node, A, node.equals(writer) ? 10 : 7);
             cluster.world().run(Duration.ofMillis(20));
         }
@@ -187,7 +187,8 @@ class PageRulesTest {
             cluster.append(writer, A, 10);
             cluster.world().run(Duration.ofMillis(20));
         }
-        // Preempts the writer's prepared ballot without changing the list, so the first append runs again.
+        // The writer misses this rewrite of the list, so its first append runs again.
+        dropProposalsToWriter();
         resultOf(cluster.change(
                 reader,
                 A,
@@ -214,6 +215,12 @@ class PageRulesTest {
 
         assertThat(nextPageNumber() - middle).isPositive().isLessThan(middle - start);
         assertThat(cluster.audit()).isEmpty();
+    }
+
+    private void dropProposalsToWriter() {
+        cluster.drop((to, message) -> to.equals(writer)
+                && message instanceof PeerRequest.Accept accept
+                && accept.key().equals(A));
     }
 
     private long nextPageNumber() {

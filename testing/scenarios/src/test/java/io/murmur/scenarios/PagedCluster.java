@@ -84,9 +84,11 @@ final class PagedCluster {
                 environment -> {
                     NodeEnvironment lossy = environment.withNetwork((to, message) -> {
                         boolean isRemote = regionOf(to) != regionOf(environment.id());
-                        if (!isDropped.test(to, message) && !(isRemote && isDroppedBetweenRegions.test(message))) {
-                            environment.network().send(to, message);
-                        }
+                        WriteBatches.sendFiltered(
+                                environment.network(),
+                                to,
+                                message,
+                                part -> !isDropped.test(to, part) && !(isRemote && isDroppedBetweenRegions.test(part)));
                     });
                     Member self = members.get(nodes.indexOf(environment.id()));
                     ChangeScenario.Plan plan = isRecoverable

@@ -32,6 +32,7 @@ import io.murmur.model.ring.RingPlanner;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.ViewElement;
 import io.murmur.protocol.ViewOperation;
@@ -208,7 +209,11 @@ class QueueEvictionTest {
         Cluster cluster = new Cluster(mutant);
         for (int change = 0; change < 2; change++) {
             cluster.apply(QUEUE, SEND);
-            cluster.call(new ClientRequest.Delete(cluster.nextId(), 0, cluster.deadline(), QUEUE, Consistency.SERIAL));
+            // A retry runs both phases, after which the key's changes prepare their next ballot.
+            IdempotencyKey retry = new IdempotencyKey(
+                    cluster.version(Duration.ZERO), cluster.client.clock().monotonicNanos(), true);
+            cluster.call(new ClientRequest.Delete(
+                    cluster.nextId(), 0, cluster.deadline(), QUEUE, Consistency.SERIAL, false, false, retry));
         }
         cluster.world.run(Duration.ofSeconds(3));
         long cutoff = cluster.version(Duration.ofSeconds(2)).timestamp();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.datatypes.page.Fallback;
 import io.murmur.datatypes.page.PageDeletion;
 import io.murmur.datatypes.page.PageKeys;
@@ -96,17 +95,15 @@ class RegionalPagesTest {
 
     /** Selects the messages that can store a page. */
     private static boolean writesPages(Message message) {
-        return message instanceof StoreWrites
-                || (message instanceof PeerRequest.Write write
-                        && PageKeys.nameOf(write.key()) != null
-                        && write.cell() instanceof Cell.Live);
+        return (message instanceof PeerRequest.Write write
+                && PageKeys.nameOf(write.key()) != null
+                && write.cell() instanceof Cell.Live);
     }
 
     /** Selects the messages that can carry a page or an owner record. */
     private static boolean carriesPages(Message message) {
-        return message instanceof StoreWrites
-                || (message instanceof PeerRequest request
-                        && SystemCache.is(request.key().cache()));
+        return (message instanceof PeerRequest request
+                && SystemCache.is(request.key().cache()));
     }
 
     private static boolean carriesOwnerRecord(Message message) {

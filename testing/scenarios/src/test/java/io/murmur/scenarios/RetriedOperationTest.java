@@ -79,7 +79,7 @@ class RetriedOperationTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Client client = new Client(seed, Mutant.NONE);
 
-            assertThat(client.retryAfterOverwrite()).as("seed %d", seed).isInstanceOf(Unknown.class);
+            assertThat(client.retryAfterOverwrite()).as("seed %d", seed).isEqualTo(new Done("1"));
             assertThat(client.run(READ)).as("seed %d", seed).isEqualTo(new Done("10"));
         }
     }
@@ -150,8 +150,13 @@ class RetriedOperationTest {
         private CompletableFuture<Result> send(
                 int coordinator, RegisterAction action, @Nullable IdempotencyKey origin) {
             CompletableFuture<Result> result = new CompletableFuture<>();
-            world.runInProcess(
-                    COORDINATORS.get(coordinator), node -> node.change(KEY, action, TIMEOUT, origin, result::complete));
+            world.runInProcess(COORDINATORS.get(coordinator), node -> {
+                if (origin == null) {
+                    ((MurmurProcess) node).changePlainly(KEY, action, TIMEOUT, null, result::complete);
+                } else {
+                    node.change(KEY, action, TIMEOUT, origin, result::complete);
+                }
+            });
             return result;
         }
 

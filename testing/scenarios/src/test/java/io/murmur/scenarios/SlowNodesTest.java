@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -65,9 +66,10 @@ class SlowNodesTest {
     private Mutant mutant = Mutant.NONE;
     private boolean isConnected = true;
 
-    /** The ways to change a key. The first sets it to 1, and the others increment it. */
+    /** The ways to change a key. The first two set it to 1, and the others increment it. */
     enum Command {
         PLAIN,
+        MAJORITY_WRITE,
         ATOMIC,
         TRANSACTION
     }
@@ -160,21 +162,22 @@ class SlowNodesTest {
             }
         };
         Hold stall = isolateFirstNode();
-        Pending<Boolean> late = cluster.start(FIRST, (process, callback) -> {
+        Function<Key, Pending<Boolean>> startRead = key -> cluster.start(FIRST, (process, callback) -> {
             long now = process.monotonicNanos();
             process.engine()
-                    .shardOf(A)
+                    .shardOf(key)
                     .submit(
                             new AtomicRequest.OneKey<>(
-                                    A, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, () -> true, read),
+                                    key, Consistency.SERIAL, now, now + TIMEOUT.toNanos(), null, () -> true, read),
                             Runnable::run,
                             callback);
         });
+        Pending<Boolean> late = startRead.apply(A);
         // The partition falls within one long round, so only another request of the shard notices it.
         cluster.world.run(Duration.ofSeconds(4));
         Runnable healOutbound = cluster.world.cut(Set.of(FIRST), Set.of(SECOND, THIRD));
         Runnable healInbound = cluster.world.cut(Set.of(SECOND, THIRD), Set.of(FIRST));
-        send(FIRST, Command.ATOMIC, key("{a}other")).outcome();
+        startRead.apply(key("{a}other")).failure();
 
         healOutbound.run();
         healInbound.run();
@@ -327,7 +330,8 @@ class SlowNodesTest {
         for (NodeId node : NODES) {
             increments.add(
                     cluster.repeat(() -> send(node, random.nextBoolean() ? Command.ATOMIC : Command.TRANSACTION, A)));
-            others.add(cluster.repeat(() -> send(node, Command.PLAIN, B)));
+            others.add(cluster.repeat(() -> send(node, Command.MAJORITY_WRITE, B)));
+            others.add(cluster.repeat(() -> send(node, Command.PLAIN, key("plain"))));
             others.add(cluster.repeat(() -> send(node, Command.ATOMIC, C)));
         }
 
@@ -378,7 +382,7 @@ class SlowNodesTest {
             long now = process.monotonicNanos();
             long deadline = now + TIMEOUT.toNanos();
             switch (command) {
-                case PLAIN ->
+                case PLAIN, MAJORITY_WRITE ->
                     process.engine()
                             .call(
                                     new ClientRequest.Put(
@@ -388,7 +392,7 @@ class SlowNodesTest {
                                             key,
                                             counter(1, Version.ZERO).value(),
                                             0,
-                                            Consistency.QUORUM),
+                                            command == Command.PLAIN ? Consistency.TWO : Consistency.QUORUM),
                                     now,
                                     mutant.mutateRequester(client),
                                     Runnable::run,

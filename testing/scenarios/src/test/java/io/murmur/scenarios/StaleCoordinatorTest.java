@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -43,9 +46,19 @@ class StaleCoordinatorTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"IGNORE_ACCEPT_CONDITION", "STORE_UNCONFIRMED_PROPOSAL"})
+    @EnumSource(names = {"IGNORE_ACCEPT_CONDITION", "STORE_UNCONFIRMED_BATCH"})
     void mutantAcquiresTakenLock(Mutant mutant) {
         assertThat(withMissedLock(mutant).isApplied(LOCK, ACQUIRE)).isTrue();
+    }
+
+    /** The proposal of an idle shard waits for a durable promise, and is not part of a batch. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "STORE_UNCONFIRMED_PROPOSAL"})
+    void idleCoordinatorDoesNotAcquireTakenLock(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        cluster.storeLock(MEMBERS.subList(1, 3));
+
+        assertThat(cluster.isApplied(LOCK, ACQUIRE)).isEqualTo(mutant != Mutant.NONE);
     }
 
     @Test
@@ -64,7 +77,7 @@ class StaleCoordinatorTest {
     void peerThatFailedTheConditionGetsAHint(Mutant mutant, byte expectedOwner) {
         Cluster cluster = new Cluster(mutant);
         cluster.storeLock(List.of(MEMBERS.getLast()));
-        cluster.enableFastPath();
+        cluster.enableBatching();
 
         assertThat(cluster.isApplied(LOCK, ACQUIRE)).isTrue();
         cluster.awaitHints();
@@ -73,7 +86,7 @@ class StaleCoordinatorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, 1", "ACCEPT_KNOWN_OPERATION, 2"})
+    @CsvSource({"NONE, 1", "SKIP_SEARCH_FOR_FIRST_ATTEMPT, 2"})
     void firstAttemptAfterItsRetryIsNotAppliedAgain(Mutant mutant, String expectedCount) {
         Cluster cluster = new Cluster(mutant);
         Key counter = Key.of(LOCK.cache(), "{lock}counter");
@@ -85,18 +98,40 @@ class StaleCoordinatorTest {
         cluster.withoutCoordinator(() -> cluster.change(MEMBERS.getLast(), counter, increment, retry));
         // A repair carries the cell but not the operation's ID, so only the peers can detect the duplicate.
         cluster.repairCoordinator(counter);
-        cluster.enableFastPath();
+        cluster.enableBatching();
 
         ClientReply.Changed result = cluster.change(MEMBERS.getFirst(), counter, increment, first);
 
         assertThat(Objects.requireNonNull(result.value()).bytes()).asString().isEqualTo(expectedCount);
     }
 
+    /** The test is a coordinator of release 0.2.0, which skips the prepare phase without searching the ancestry. */
+    @ParameterizedTest
+    @EnumSource(names = {"NONE", "ACCEPT_KNOWN_OPERATION"})
+    void peerRejectsKnownOperationBeforeClusterVersion6(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant, RING.withVersion(ClusterVersion.V5));
+        Member peer = MEMBERS.getLast();
+        IdempotencyKey retry = cluster.newOrigin().asRetry();
+        cluster.change(peer, LOCK, new AtomicOperation.Increment(1, 0), retry);
+        Cell once = cluster.storedCell(peer, LOCK);
+        Cell twice = TransactionCluster.counter(2, once.version().later(100));
+        PeerReply.ProposalRecord link = new PeerReply.ProposalRecord(
+                twice.version(), once.version(), List.of(new PeerReply.AppliedOperation(retry.version(), true, null)));
+
+        Message reply = cluster.send(
+                peer,
+                new PeerRequest.Accept(
+                        0, RING.epoch(), cluster.deadline(), LOCK, twice, List.of(link), null, Digest.of(once)));
+
+        assertThat(reply)
+                .isInstanceOf(mutant == Mutant.NONE ? PeerReply.BallotRejected.class : PeerReply.Accepted.class);
+    }
+
     /** Returns a cluster in which only the coordinator lacks the lock. */
     private static Cluster withMissedLock(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.storeLock(MEMBERS.subList(1, 3));
-        cluster.enableFastPath();
+        cluster.enableBatching();
         return cluster;
     }
 
@@ -107,7 +142,11 @@ class StaleCoordinatorTest {
         private long lastId;
 
         Cluster(Mutant mutant) {
-            nodes = ThreeNodes.start(mutant, SimulationProfile.HINTS_ALONE, replies::add);
+            this(mutant, RING);
+        }
+
+        Cluster(Mutant mutant, Ring ring) {
+            nodes = ThreeNodes.start(mutant, SimulationProfile.HINTS_ALONE, ring, replies::add);
         }
 
         void storeLock(List<Member> replicas) {
@@ -118,8 +157,8 @@ class StaleCoordinatorTest {
             }
         }
 
-        /** Raises the promise bound of the lock's shard, which the fast path needs. */
-        void enableFastPath() {
+        /** Raises the promise bound of the lock's shard, so that its proposals are batched. */
+        void enableBatching() {
             assertThat(isApplied(Key.of(LOCK.cache(), "{lock}other"), ACQUIRE)).isTrue();
         }
 

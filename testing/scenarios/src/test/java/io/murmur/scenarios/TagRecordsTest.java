@@ -51,9 +51,9 @@ class TagRecordsTest {
             for (int i = 0; i < entries; i++) {
                 cluster.put(Key.of(CACHE, "k" + i), Duration.ofHours(1));
             }
-            // A prepare and an accept request to each of the two other replicas.
+            // An accept request to each of the two other replicas.
             assertThat(cluster.requestsOf(cluster::invalidate))
-                    .hasSize(4)
+                    .hasSize(2)
                     .allMatch(request -> request instanceof PeerRequest single
                             && single.key().equals(RECORD));
             assertThat(cluster.get(Key.of(CACHE, "k" + (entries - 1))).cell()).isNull();
@@ -61,12 +61,14 @@ class TagRecordsTest {
     }
 
     @Test
-    void putWithExistingTagRunsNoPaxosRound() {
+    void putWithExistingTagRunsNoPaxosRoundForTheTag() {
         Cluster cluster = new Cluster(Mutant.NONE);
         cluster.put(KEY, Duration.ofHours(1));
         assertThat(cluster.requestsOf(() -> cluster.put(KEY, Duration.ofHours(1))))
                 .isNotEmpty()
-                .noneMatch(request -> request instanceof PeerRequest.Prepare || request instanceof PeerRequest.Accept);
+                .noneMatch(request -> request instanceof PeerRequest.Prepare
+                        || (request instanceof PeerRequest.Accept accept
+                                && !accept.key().equals(KEY)));
     }
 
     @Test
@@ -159,7 +161,7 @@ class TagRecordsTest {
                                         || message instanceof StoreWrites
                                         || message instanceof CompareDigests
                                         || message instanceof SyncRequest) {
-                                    requests.add(message);
+                                    requests.addAll(WriteBatches.parts(message));
                                 }
                                 node.network().send(to, message);
                             }),

@@ -28,9 +28,14 @@ record ThreeNodes(World world, ClientEnvironment client) {
 
     /** Starts the nodes. The callback receives each message for the client. */
     static ThreeNodes start(Mutant mutant, SimulationProfile profile, Consumer<Message> onReply) {
+        return start(mutant, profile, RING, onReply);
+    }
+
+    /** Starts the nodes with a variant of {@link #RING}. */
+    static ThreeNodes start(Mutant mutant, SimulationProfile profile, Ring ring, Consumer<Message> onReply) {
         World world = new World(1, WorldSettings.DEFAULT, MurmurProcess.with(mutant, profile), Transcript.NONE);
         MEMBERS.forEach(member -> world.addNode(member.id(), member.name()));
-        world.publish(RING);
+        world.publish(ring);
         ClientEnvironment client = world.addClient(CLIENT, "client", (from, reply) -> onReply.accept(reply));
         world.startAll();
         world.run(Duration.ofSeconds(3));

@@ -47,6 +47,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -87,8 +88,12 @@ final class TransactionCluster {
     }
 
     TransactionCluster(Mutant mutant, int nodes, int partitions, long seed) {
+        this(mutant, nodes, partitions, number -> "zone", seed);
+    }
+
+    TransactionCluster(Mutant mutant, int nodes, int partitions, IntFunction<String> zoneOfNode, long seed) {
         List<Member> members = IntStream.rangeClosed(1, nodes)
-                .mapToObj(n -> new Member(node(n), "node" + n, "host" + n, 7000, "region", "zone", 1))
+                .mapToObj(n -> new Member(node(n), "node" + n, "host" + n, 7000, "region", zoneOfNode.apply(n), 1))
                 .toList();
         ring = RingPlanner.first(partitions, 3, members);
         world = new World(seed, WorldSettings.DEFAULT, environment -> start(environment, mutant), Transcript.NONE);
@@ -152,7 +157,7 @@ final class TransactionCluster {
 
     // ---- messages
 
-    /** A message between nodes. Each request of a {@link TransactionMessage.Requests} counts as one message. */
+    /** A message between nodes. Each request of a transaction or a write batch counts as one message. */
     record Sent(NodeId from, NodeId to, Message message) {
 
         /** Returns the request for a key, within a transaction or outside, or null for other messages. */
@@ -270,8 +275,8 @@ final class TransactionCluster {
             if (!passing.isEmpty()) {
                 from.network().send(to, TransactionInbox.withRequests(all, passing));
             }
-        } else if (passes(new Sent(from.id(), to, message))) {
-            from.network().send(to, message);
+        } else {
+            WriteBatches.sendFiltered(from.network(), to, message, part -> passes(new Sent(from.id(), to, part)));
         }
     }
 
@@ -386,21 +391,24 @@ final class TransactionCluster {
         return change(node, key, new RegisterAction.Increment(1));
     }
 
-    /** Starts a plain write at QUORUM. */
+    /** Starts a plain write to two replicas. */
     Pending<Integer> put(NodeId node, Key key, int count) {
-        return change(node, key, new RegisterAction.Write(Integer.toString(count), RegisterAction.FOREVER, false));
+        RegisterAction write = new RegisterAction.Write(Integer.toString(count), RegisterAction.FOREVER, false);
+        return change(node, (process, callback) -> process.changePlainly(key, write, TIMEOUT, null, callback));
     }
 
     /** Starts an operation on one key. Every failure is reported as a timeout with the same effect. */
     Pending<Integer> change(NodeId node, Key key, RegisterAction action) {
+        return change(node, (process, callback) -> process.change(key, action, TIMEOUT, null, callback));
+    }
+
+    private Pending<Integer> change(
+            NodeId node, BiConsumer<MurmurProcess, Consumer<RegisterOperation.Result>> request) {
         Pending<Integer> pending = new Pending<>(node);
         world.runInProcess(
                 node,
-                process -> process.change(
-                        key,
-                        action,
-                        TIMEOUT,
-                        null,
+                process -> request.accept(
+                        (MurmurProcess) process,
                         result -> pending.end(
                                 result instanceof RegisterOperation.Done done
                                         ? new CasOutcome.Done<>(

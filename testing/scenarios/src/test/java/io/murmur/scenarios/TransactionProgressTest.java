@@ -144,7 +144,12 @@ class TransactionProgressTest {
     @ParameterizedTest
     @EnumSource(names = {"NONE", "PREFER_YOUNGER_TRANSACTIONS"})
     void largeTransactionCompletesAmongSmallOnes(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        assertThat(IntStream.rangeClosed(1, 4).allMatch(seed -> completesAmongSmallOnes(mutant, seed)))
+                .isEqualTo(mutant == Mutant.NONE);
+    }
+
+    private static boolean completesAmongSmallOnes(Mutant mutant, long seed) {
+        TransactionCluster cluster = new TransactionCluster(mutant, 3, seed);
         List<Key> keys = keys(12);
         RandomGenerator random = cluster.world.newRandom();
         for (int client = 0; client < 24; client++) {
@@ -163,11 +168,11 @@ class TransactionProgressTest {
             return locked.thenApply(ignored -> increment(view, keys, keys));
         });
 
-        cluster.world.runUntil(large::hasEnded, MAX_LATENCY);
-        assertThat(large.hasEnded()).isEqualTo(mutant == Mutant.NONE);
+        boolean isInTime = cluster.world.runUntil(large::hasEnded, MAX_LATENCY);
         cluster.finish();
         assertThat(sum(large.result().subList(0, 6)))
                 .isEqualTo(sum(large.result().subList(6, 12)));
+        return isInTime;
     }
 
     @ParameterizedTest

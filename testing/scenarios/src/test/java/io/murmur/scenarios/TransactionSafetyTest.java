@@ -23,7 +23,6 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -249,8 +248,7 @@ class TransactionSafetyTest {
     @EnumSource(names = {"NONE", "REUSE_RECORD_BEFORE_RELEASE"})
     void decisionStaysUntilTheLastIntentIsReplaced(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
-        cluster.hold(sent -> sent.message() instanceof StoreWrites
-                || (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
+        cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
         cluster.increment(FIRST, BOTH).result();
         cluster.world.run(Duration.ofSeconds(2));
 

@@ -20,7 +20,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.cluster.message.TransactionMessage.Progress;
 import io.murmur.cluster.message.TransactionMessage.Status;
@@ -428,8 +427,7 @@ class TransactionTransferTest {
     @EnumSource(names = {"NONE", "REUSE_RECORD_AFTER_TRANSFER"})
     void recordIsNotReusedBeforeTheRelease(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
-        cluster.hold(sent -> sent.message() instanceof StoreWrites
-                || (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
+        cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
         chain(cluster, THREE).forEach(Pending::result);
         cluster.world.run(MOMENT);
 
