@@ -69,7 +69,7 @@ public final class SilentPeer implements AutoCloseable {
     private static void rejectWrites(RawConnection connection) {
         try {
             for (Message message = connection.receive(); message != null; message = connection.receive()) {
-                if (message instanceof PeerRequest.Write write) {
+                if (message instanceof PeerRequest write) {
                     connection.send(new PeerReply.Refused(
                             write.id(), write.epoch(), new Failure.StorageFailed("test", Failure.Effect.NONE)));
                 }
