@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Verifies that atomic operations without ids, as Redis clients send them, get a definite and correct outcome when
- * they race with plain writes on slow nodes.
+ * they race with puts on slow nodes.
  */
 class OverwrittenProposalTest {
 
@@ -39,6 +39,11 @@ class OverwrittenProposalTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int CLIENTS = 4;
     private static final int OPERATIONS = 600;
+
+    enum Writes {
+        PLAIN,
+        MAJORITY
+    }
 
     enum Faults {
         NONE,
@@ -48,18 +53,26 @@ class OverwrittenProposalTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, NONE", "3, REPLICA_DOWN", "5, NONE"})
-    void everyAtomicOperationSucceeds(int nodes, Faults faults) {
-        Run run = new Run(1, Mutant.NONE, ring(nodes), faults);
+    @CsvSource({
+        "3, NONE, PLAIN",
+        "3, REPLICA_DOWN, PLAIN",
+        "5, NONE, PLAIN",
+        "3, NONE, MAJORITY",
+        "3, REPLICA_DOWN, MAJORITY",
+        "5, NONE, MAJORITY"
+    })
+    void everyAtomicOperationSucceeds(int nodes, Faults faults, Writes writes) {
+        Run run = new Run(1, Mutant.NONE, ring(nodes), faults, writes);
 
         assertThat(run.failedAppends()).isEmpty();
         assertThat(run.verdict()).isInstanceOf(Verdict.Linearizable.class);
     }
 
-    @Test
-    void isLinearizableUnderNetworkFaults() {
+    @ParameterizedTest
+    @EnumSource
+    void isLinearizableUnderNetworkFaults(Writes writes) {
         for (int seed = 1; seed <= 4; seed++) {
-            assertThat(new Run(seed, Mutant.NONE, ring(3 + seed % 2), Faults.NETWORK).verdict())
+            assertThat(new Run(seed, Mutant.NONE, ring(3 + seed % 2), Faults.NETWORK, writes).verdict())
                     .as("seed %d", seed)
                     .isInstanceOf(Verdict.Linearizable.class);
         }
@@ -99,9 +112,15 @@ class OverwrittenProposalTest {
         private final RandomGenerator random;
         private final List<NodeId> coordinators;
         private final List<RegisterOperation> history = new ArrayList<>();
+        private final Writes writes;
         private int started;
 
         Run(long seed, Mutant mutant, Ring ring, Faults faults) {
+            this(seed, mutant, ring, faults, Writes.PLAIN);
+        }
+
+        Run(long seed, Mutant mutant, Ring ring, Faults faults, Writes writes) {
+            this.writes = writes;
             world = new World(
                     seed, WorldSettings.DEFAULT, MurmurProcess.with(mutant, SimulationProfile.BRIEF), Transcript.NONE);
             random = world.newRandom();
@@ -153,15 +172,18 @@ class OverwrittenProposalTest {
                 case 1 -> new RegisterAction.Append(word);
                 default -> new RegisterAction.Read();
             };
+            // A plain write is restamped after a conflict, so it can take effect more than once.
+            boolean isPlainWrite = writes == Writes.PLAIN && action instanceof RegisterAction.Write;
             long invokedNanos = world.nowNanos();
             Consumer<Result> callback = result -> {
-                history.add(new RegisterOperation(client, action, invokedNanos, world.nowNanos(), result));
+                history.add(
+                        new RegisterOperation(client, action, invokedNanos, world.nowNanos(), result, isPlainWrite));
                 world.after(Duration.ofMillis(random.nextInt(1, 20)), () -> sendNext(client));
             };
             world.runInProcess(randomNode(), node -> {
                 if (action instanceof RegisterAction.Read) {
                     node.get(KEY, TIMEOUT, callback);
-                } else if (action instanceof RegisterAction.Write) {
+                } else if (isPlainWrite) {
                     ((MurmurProcess) node).changePlainly(KEY, action, TIMEOUT, null, callback);
                 } else {
                     node.change(KEY, action, TIMEOUT, null, callback);
