@@ -90,6 +90,17 @@ class OutcomesTest {
     }
 
     @Test
+    void writeVersionCannotEqualBallotOfNode() {
+        cache.put("k", "v");
+
+        IdempotencyKey origin = Objects.requireNonNull(
+                owner.received(ClientRequest.Put.class).get(0).origin());
+        assertThat(Objects.requireNonNull(client.router().ring())
+                        .member(origin.version().node()))
+                .isNull();
+    }
+
+    @Test
     void writeFailsOverWithSameVersion() {
         owner.when(ClientRequest.Put.class, FakeNode.reset());
 

@@ -7,8 +7,6 @@ import io.murmur.client.OverloadedException;
 import io.murmur.client.RequestObserver;
 import io.murmur.client.RequestTimeoutException;
 import io.murmur.model.Clock;
-import io.murmur.model.Key;
-import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -66,9 +64,6 @@ public final class Router implements Link.Listener {
 
     /** The latency of one reply in this many is sampled. */
     private static final int SAMPLE_ONE_IN = 1 << 3;
-
-    /** A placeholder node id, used when there is no ring or no key. */
-    private static final NodeId NO_NODE = new NodeId(0, 0);
 
     private final RouterEnvironment environment;
     private final Clock clock;
@@ -287,8 +282,7 @@ public final class Router implements Link.Listener {
         } else {
             Ring ring = known.ring();
             if (call.needsVersion() && ring != null) {
-                Version version =
-                        call.isAtomic() ? versions.nextOperationId(now) : versions.next(versionNodeId(call), now);
+                Version version = call.isAtomic() ? versions.nextOperationId(now) : versions.nextCellVersion(now);
                 IdempotencyKey origin = new IdempotencyKey(version, now, false, versions.clientId(ring));
                 call.assignVersion(
                         new WriteAttempts(origin, call.isAtomic(), versions.restamper(clock::monotonicNanos)));
@@ -312,18 +306,6 @@ public final class Router implements Link.Listener {
                 ? share
                 : Math.min(share, latencies.lateAfterNanos() << Math.min(call.attempts(), 8));
         return Math.min(leftNanos, Math.max(baseTimeoutNanos, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
-    }
-
-    /**
-     * Returns the node id for a write's version: the key's first replica. All clients use the same ids, so nodes have
-     * few to store.
-     */
-    private NodeId versionNodeId(PendingCall call) {
-        Ring ring = known.ring();
-        Key key = call.key();
-        return ring == null || key == null
-                ? NO_NODE
-                : ring.owners(ring.partitionOf(key.slot())).get(0);
     }
 
     private void park(PendingCall call, long notBeforeNanos) {

@@ -13,12 +13,15 @@ import java.util.random.RandomGenerator;
  * and never the local wall clock. Each version is higher than every version that this client has generated or observed.
  * Confined to the client's event loop.
  *
- * <p>The version of a plain write becomes the cell's version. It carries a node's id, because nodes can index only a
- * limited number of ids. Two clients may therefore generate the same version, which replicas detect. The version of an
- * atomic operation only identifies the operation. A collision would go undetected, so it carries this client's random
- * id.
+ * <p>The version of a plain write becomes the cell's version. It carries an id that all clients share, because nodes
+ * can index only a limited number of ids. Two clients may therefore generate the same version, which replicas detect.
+ * The version of an atomic operation only identifies the operation. A collision would go undetected, so it carries this
+ * client's random id.
  */
 final class VersionGenerator {
+
+    /** The id in the versions of plain writes. With a node's id, a version could equal a ballot of that node. */
+    private static final NodeId ALL_CLIENTS = new NodeId(0, 0xC1);
 
     /** Nodes start the logical counter at 0. Clients start at a random value in the upper half of its range. */
     private static final int FIRST_CLIENT_COUNTER = 1 << 15;
@@ -68,16 +71,12 @@ final class VersionGenerator {
 
     /** Returns a globally unique id for an atomic operation. */
     Version nextOperationId(long nowNanos) {
-        return next(self, nowNanos);
+        return new Version(sequence.next(nowNanos), self);
     }
 
-    /**
-     * Returns the version for a plain write.
-     *
-     * @param node the node id that the version carries
-     */
-    Version next(NodeId node, long nowNanos) {
-        return new Version(sequence.next(nowNanos), node);
+    /** Returns the version for a plain write. */
+    Version nextCellVersion(long nowNanos) {
+        return new Version(sequence.next(nowNanos), ALL_CLIENTS);
     }
 
     /** Returns a function that generates a timestamp above its argument, for a write with the current client id. */

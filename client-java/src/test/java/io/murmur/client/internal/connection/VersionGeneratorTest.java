@@ -45,7 +45,7 @@ class VersionGeneratorTest {
     @Test
     void versionsRarelyCollideAfterObservingSameWrite() {
         Set<Version> versions = new HashSet<>();
-        clientsThatObservedSameVersion().forEach(client -> versions.add(client.next(NODE, 0)));
+        clientsThatObservedSameVersion().forEach(client -> versions.add(client.nextCellVersion(0)));
 
         assertThat(versions).hasSizeGreaterThan(CLIENTS * 8 / 10).allMatch(version -> version.isAfter(seen));
     }
@@ -54,10 +54,10 @@ class VersionGeneratorTest {
     void versionsIncreaseWithoutDriftingFarAhead() {
         VersionGenerator stamps = new VersionGenerator(new SplittableRandom(1));
         stamps.syncClock(5_000, 0);
-        Version last = stamps.next(NODE, 0);
+        Version last = stamps.nextCellVersion(0);
         for (int i = 0; i < 1_000; i++) {
             stamps.observe(new Version(last.timestamp() + 1, NODE));
-            Version next = stamps.next(NODE, 0);
+            Version next = stamps.nextCellVersion(0);
             assertThat(next.isAfter(last)).isTrue();
             last = next;
         }
