@@ -68,7 +68,7 @@ class ExactlyOnceTest {
 
     private void assertEachValueIsReturnedOnce(Supplier<RegisterAction> consume) {
         List<NodeId> nodes = cluster.world.nodes();
-        long endNanos = cluster.world.nowNanos() + Duration.ofSeconds(2).toNanos();
+        long endNanos = cluster.world.nowNanos() + Duration.ofSeconds(4).toNanos();
         repeat(endNanos, next -> start(FIRST, A, set(newValue()), next));
         for (int client = 0; client < 6; client++) {
             NodeId node = nodes.get(client % 3);

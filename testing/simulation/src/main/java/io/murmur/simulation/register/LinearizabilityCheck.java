@@ -12,6 +12,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class LinearizabilityCheck {
 
     private static final int MAX_CONFIGURATIONS = 3_000_000;
+    private static final long STACK_BYTES = 32L << 20;
 
     /** The maximum number of operations in a counterexample. */
     private static final int MAX_EVIDENCE_OPERATIONS = 12;
@@ -68,6 +71,13 @@ public final class LinearizabilityCheck {
 
     /** Checks the operations on one key, which may be given in any order. Assumes that the key was initially absent. */
     public Verdict check(List<RegisterOperation> history) {
+        // The search recurses for each operation, so a long history overflows the default stack.
+        Executor largeStack = task -> new Thread(null, task, "linearizability check", STACK_BYTES).start();
+        return CompletableFuture.supplyAsync(() -> verdictOf(history), largeStack)
+                .join();
+    }
+
+    private Verdict verdictOf(List<RegisterOperation> history) {
         Verdict whole = new Search(history).verdict();
         return whole instanceof Verdict.NotLinearizable ? shortestCounterexample(history) : whole;
     }
