@@ -79,9 +79,12 @@ final class MultiKeyRead {
 
     private void readRound(SnapshotRead snapshot, Consistency level, boolean isFirst) {
         readEach(snapshot, isFirst, () -> {
-            switch (hasCandidate()
-                    ? SnapshotRead.Next.RETURN
-                    : snapshot.endRound(data.ring().epoch(), keyspace.wallMillis())) {
+            // A transaction would block the writers of these keys before it finds that they are too large.
+            if (valueBytes > TransactionFunction.MAX_READ_BYTES || hasCandidate()) {
+                complete();
+                return;
+            }
+            switch (snapshot.endRound(data.ring().epoch(), keyspace.wallMillis())) {
                 case RETURN -> complete();
                 case READ_AGAIN -> readRound(snapshot, level, false);
                 case USE_TRANSACTION -> readInTransaction(level, this::complete);
@@ -135,10 +138,9 @@ final class MultiKeyRead {
     }
 
     private void set(int index, Cell.@Nullable Live cell) {
-        Cell.Live kept = cell == null || keepsValues ? cell : cell.withValue(NO_VALUE);
-        found.set(index, kept);
-        valueBytes += kept == null ? 0 : kept.value().length();
-        if (valueBytes > Keyspace.MAX_VALUE_BYTES) {
+        found.set(index, cell == null || keepsValues ? cell : cell.withValue(NO_VALUE));
+        valueBytes += cell == null ? 0 : cell.value().length();
+        if (keepsValues && valueBytes > Keyspace.MAX_VALUE_BYTES) {
             throw new CommandException("ERR the requested values exceed " + Keyspace.MAX_VALUE_BYTES
                     + " bytes in total; request fewer keys at a time");
         }
