@@ -1,8 +1,8 @@
 package io.murmur.node;
 
-import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -166,9 +166,18 @@ final class FrameFuzzer {
                         28, 1, deadline, List.of(new CompareDigests.Read(29, 1, key, true, Digest.of(live)))),
                 new DigestsCompared(28, 1, 1, 2),
                 new ForwardedOperation(32, 1, deadline, key, live, new IdempotencyKey(version, 0, false, 1)),
-new ForwardedOperation(33, 1, deadline, key, null, null),
-new PeerRequest.Accept(34, 1, deadline, key, live, List.of(new PeerReply.ProposalRecord(version, Version.ZERO)), null, Digest.ABSENT, true),
-new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
+                new ForwardedOperation(33, 1, deadline, key, null, null),
+                new PeerRequest.Accept(
+                        34,
+                        1,
+                        deadline,
+                        key,
+                        live,
+                        List.of(new PeerReply.ProposalRecord(version, Version.ZERO)),
+                        null,
+                        Digest.ABSENT,
+                        true),
+                new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
                 new WritesStored(30, 1, 1),
                 new TransactionMessage.Requests(
                         32,

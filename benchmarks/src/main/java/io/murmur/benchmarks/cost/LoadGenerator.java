@@ -154,8 +154,8 @@ final class LoadGenerator {
                         entriesPerRequest == 1
                                 ? cache.put(batch.keySet().iterator().next(), value)
                                 : cache.putAll(batch)
-                                        .thenAccept(result -> Verify.verify(
-                                                result.failed().isEmpty(), "putAll failed: %s", result)));
+                                        .thenAccept(result ->
+                                                Verify.verify(result.failed().isEmpty(), "putAll failed: %s", result)));
                 entries += batch.size();
                 if (inFlight.size() == maxRequests) {
                     inFlight.remove().join();

@@ -160,9 +160,11 @@ public final class CasCall<R> {
         return sent;
     }
 
-    boolean isRetryable() { return isRetryable; }
+    boolean isRetryable() {
+        return isRetryable;
+    }
 
-void markPossiblyApplied() {
+    void markPossiblyApplied() {
         isPossiblyApplied = true;
     }
 

@@ -27,12 +27,12 @@ final class Forwarder implements PeerCalls.ReplyHandler {
     private static final int SILENCE_DIVISOR = 4;
 
     /**
- * Age up to which the replica may run a write whose client has no ids. The replica cannot see whether that client
- * still waits, and notices a delay of the request only beyond the clock skew, which takes the rest of the limit.
- */
-private static final long MAX_AGE_WITHOUT_ID_NANOS = Requester.MIN_CLIENT_TIMEOUT_NANOS / 3;
+     * Age up to which the replica may run a write whose client has no ids. The replica cannot see whether that client
+     * still waits, and notices a delay of the request only beyond the clock skew, which takes the rest of the limit.
+     */
+    private static final long MAX_AGE_WITHOUT_ID_NANOS = Requester.MIN_CLIENT_TIMEOUT_NANOS / 3;
 
-private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
+    private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
 
     private final CallContext context;
     private final ReplicaPlan plan;
@@ -68,7 +68,9 @@ private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
                         || (call.write() != null
                                 && !call.hasLegacyId()
                                 && !call.isPossiblyApplied()
-                                && (call.isRetryable() || context.now() - call.trace().startedNanos() < MAX_AGE_WITHOUT_ID_NANOS / 2)));
+                                && (call.isRetryable()
+                                        || context.now() - call.trace().startedNanos()
+                                                < MAX_AGE_WITHOUT_ID_NANOS / 2)));
     }
 
     /** Forwards the next operation of the queue, if that is possible for it and all earlier ones. */
@@ -82,12 +84,12 @@ private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
         TraceRecorder trace = call.trace();
         long now = context.now();
         timer.allowFor(cell);
-        
+
         long timeoutNanos = Math.min(timer.roundTimeoutNanos(trace.deadlineNanos()), trace.deadlineNanos() - now);
         if (write != null && !call.isRetryable()) {
- timeoutNanos = Math.min(timeoutNanos, trace.startedNanos() + MAX_AGE_WITHOUT_ID_NANOS - now);
-}
-long id = context.calls().open(this);
+            timeoutNanos = Math.min(timeoutNanos, trace.startedNanos() + MAX_AGE_WITHOUT_ID_NANOS - now);
+        }
+        long id = context.calls().open(this);
         inFlight.put(id, new Request(call, now, now + timeoutNanos));
         if (inFlight.size() == 1) {
             checkAfter(context.times().allowForRoundTrips(timeoutNanos / SILENCE_DIVISOR));

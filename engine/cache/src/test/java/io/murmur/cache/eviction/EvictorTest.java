@@ -183,7 +183,8 @@ class EvictorTest {
 
         bench.advance(Duration.ofMillis(1_100));
 
-        assertThat(bench.lastTo(SECOND, PeerRequest.Accept.class).key()).isEqualTo(used); assertThat(marksTo(SECOND)).isEmpty();
+        assertThat(bench.lastTo(SECOND, PeerRequest.Accept.class).key()).isEqualTo(used);
+        assertThat(marksTo(SECOND)).isEmpty();
     }
 
     @Test
@@ -212,7 +213,9 @@ class EvictorTest {
         bench.storage.used.add(new AccessCounters.AccessCount(keys.get(1), AccessCounters.MAX_USES, true));
         bench.advance(Duration.ofMillis(1_100));
 
-        assertThat(bench.sentTo(SECOND, PeerRequest.Accept.class)).extracting(PeerRequest.Accept::key).containsOnly(keys.get(1));
+        assertThat(bench.sentTo(SECOND, PeerRequest.Accept.class))
+                .extracting(PeerRequest.Accept::key)
+                .containsOnly(keys.get(1));
     }
 
     @Test
@@ -275,7 +278,11 @@ class EvictorTest {
     @Test
     void renewalUpdatesUseCountAfterLocalWrite() {
         Key used = storeValues(SELF).get(0);
-        bench.storage.used.add(new AccessCounters.AccessCount(used, 3, true)); bench.storage.isInMemory = true; bench.adopt(bench.ring); bench.advance(Duration.ofMillis(1_001)); bench.storage.isSlow = true;
+        bench.storage.used.add(new AccessCounters.AccessCount(used, 3, true));
+        bench.storage.isInMemory = true;
+        bench.adopt(bench.ring);
+        bench.advance(Duration.ofMillis(1_001));
+        bench.storage.isSlow = true;
 
         for (NodeId other : List.of(SECOND, THIRD)) {
             long id = bench.lastTo(other, PeerRequest.Accept.class).id();

@@ -46,22 +46,29 @@ class RequestQueueTest {
     }
 
     @Test
-void prefetchesKeysOfSmallWrites() throws ProtocolException {
-assertThat(next(lines("set a 1 ex 5", "incr b", "hset c f v"))).isEqualTo("set a 1 ex 5");
-assertThat(prefetched).containsExactly("a b c");
-}
+    void prefetchesKeysOfSmallWrites() throws ProtocolException {
+        assertThat(next(lines("set a 1 ex 5", "incr b", "hset c f v"))).isEqualTo("set a 1 ex 5");
+        assertThat(prefetched).containsExactly("a b c");
+    }
 
-@Test
-void doesNotPrefetchSingleGet() throws ProtocolException {
+    @Test
+    void doesNotPrefetchSingleGet() throws ProtocolException {
         ByteBuf in = lines("get a", "del b");
 
-assertThat(next(in)).isEqualTo("get a"); assertThat(next(in)).isEqualTo("del b");
+        assertThat(next(in)).isEqualTo("get a");
+        assertThat(next(in)).isEqualTo("del b");
         assertThat(prefetched).isEmpty();
     }
 
     @Test
     void lookAheadStopsAfterOtherCommand() throws ProtocolException {
-        for (String other : List.of("auth a b", "mget a b", "get", "hset h a b c d e f", "get " + "k".repeat(1025), "set b " + "v".repeat(1025))) {
+        for (String other : List.of(
+                "auth a b",
+                "mget a b",
+                "get",
+                "hset h a b c d e f",
+                "get " + "k".repeat(1025),
+                "set b " + "v".repeat(1025))) {
             prefetched.clear();
             ByteBuf in = lines("get a", "get b", other, "get d");
 
