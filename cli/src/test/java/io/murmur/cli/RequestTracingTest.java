@@ -163,15 +163,15 @@ class RequestTracingTest {
                 client.send(Requests.putWithoutDeadline(1, "key"));
 
                 AtomicReference<JsonNode> seen = new AtomicReference<>();
-                Await.until("the request is in flight and the coordinator's copy is durable", () -> {
+                Await.until("the request is in flight and the coordinator's replica has replied", () -> {
                     seen.set(getJson(node, "/requests"));
                     return seen.get().at("/underway").asInt() == 1
-                            && steps(seen.get().at("/oldestFirst/0")).contains("a held");
+                            && steps(seen.get().at("/oldestFirst/0")).contains("a promised");
                 });
                 JsonNode request = seen.get().at("/oldestFirst/0");
                 assertThat(request.at("/outcome").asText()).isEqualTo("underway");
                 assertThat(request.at("/key").asText()).isEqualTo("key");
-                assertThat(steps(request)).containsExactlyInAnyOrder("a held", "b none");
+                assertThat(steps(request)).contains("b none").isSubsetOf("a promised", "a none", "b none", "b timeout");
 
                 peer.rejectWrites();
                 client.receive();
@@ -210,7 +210,7 @@ class RequestTracingTest {
                                 .flatMap(trace -> trace.steps().stream())
                                 .anyMatch(step -> step.response().equals("timeout")));
             }
-            Pattern traced = Pattern.compile("put at ALL .*: timeout after(?s:.*)b +write .* timeout");
+            Pattern traced = Pattern.compile("put at ALL .*: timeout after(?s:.*)b +(accept|prepare) .* timeout");
             Await.until("the command prints a trace with the timeout", () -> {
                 StringWriter err = new StringWriter();
                 assertThat(runCli(err, cluster, "put", "key", "value", "--level", "ALL", "--timeout", "600", "--trace"))

@@ -59,8 +59,8 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
     }
 
     /**
-     * Returns a mix of all kinds of operations except appends. With them, the check could not tell which operations
-     * of unknown outcome nobody has observed, and would take too long.
+     * Returns a mix of all kinds of operations except appends. With them, the check could not skip the unobserved
+     * operations of unknown outcome, and would take too long.
      */
     static AtomicMix all() {
         return new AtomicMix(
