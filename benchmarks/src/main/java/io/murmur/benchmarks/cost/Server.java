@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param seeds the addresses for Murmur's Java client; empty for other servers
  */
 record Server(String name, List<Integer> ports, List<String> seeds, List<ProcessHandle> processes) {
+    Server(String name, List<Integer> ports, List<ProcessHandle> processes) {
+        this(name, ports, List.of(), processes);
+    }
+
     static Server of(String name, LocalCluster nodes) {
         return new Server(
                 name,
@@ -27,7 +31,7 @@ record Server(String name, List<Integer> ports, List<String> seeds, List<Process
     }
 
     static Server of(String name, RedisProcesses redis) {
-        return new Server(name, List.of(redis.port()), List.of(), redis.handles());
+        return new Server(name, List.of(redis.port()), redis.handles());
     }
 
     /** Returns the current build, followed by the baseline if there is one. */

@@ -26,12 +26,6 @@ final class Forwarder implements PeerCalls.ReplyHandler {
     /** A replica has failed if it sends no reply at all for the timeout of a round divided by this number. */
     private static final int SILENCE_DIVISOR = 4;
 
-    /**
-     * Age up to which the replica may run a write whose client has no ids. The replica cannot see whether that client
-     * still waits, and notices a delay of the request only beyond the clock skew, which takes the rest of the limit.
-     */
-    private static final long MAX_AGE_WITHOUT_ID_NANOS = Requester.MIN_CLIENT_TIMEOUT_NANOS / 3;
-
     private record Request(CasCall<?> call, long sentNanos, long deadlineNanos) {}
 
     private final CallContext context;
@@ -70,7 +64,15 @@ final class Forwarder implements PeerCalls.ReplyHandler {
                                 && !call.isPossiblyApplied()
                                 && (call.isRetryable()
                                         || context.now() - call.trace().startedNanos()
-                                                < MAX_AGE_WITHOUT_ID_NANOS / 2)));
+                                                < maxAgeNanos(context) / 2)));
+    }
+
+    /**
+     * Returns the age up to which the replica may run a write whose client has no ids. The replica cannot see whether
+     * that client still waits, and notices a delay of the request only beyond the clock skew.
+     */
+    private static long maxAgeNanos(CallContext context) {
+        return Requester.MIN_CLIENT_TIMEOUT_NANOS - context.hybridClock().maxSkewMillis() * 1_000_000;
     }
 
     /** Forwards the next operation of the queue, if that is possible for it and all earlier ones. */
@@ -87,7 +89,7 @@ final class Forwarder implements PeerCalls.ReplyHandler {
 
         long timeoutNanos = Math.min(timer.roundTimeoutNanos(trace.deadlineNanos()), trace.deadlineNanos() - now);
         if (write != null && !call.isRetryable()) {
-            timeoutNanos = Math.min(timeoutNanos, trace.startedNanos() + MAX_AGE_WITHOUT_ID_NANOS - now);
+            timeoutNanos = Math.min(timeoutNanos, trace.startedNanos() + maxAgeNanos(context) - now);
         }
         long id = context.calls().open(this);
         inFlight.put(id, new Request(call, now, now + timeoutNanos));
