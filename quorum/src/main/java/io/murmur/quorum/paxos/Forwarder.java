@@ -63,8 +63,7 @@ final class Forwarder implements PeerCalls.ReplyHandler {
                                 && !call.hasLegacyId()
                                 && !call.isPossiblyApplied()
                                 && (call.isRetryable()
-                                        || context.now() - call.trace().startedNanos()
-                                                < maxAgeNanos(context) / 2)));
+                                        || context.now() - call.trace().startedNanos() < maxAgeNanos(context) / 2)));
     }
 
     /**
