@@ -45,8 +45,8 @@ public interface Storage {
 
     /**
      * Returns the version of a key's cell without disk I/O, and without counting an access. The result is
-     * {@link Version#ZERO} if the key is absent, and a {@linkplain Version#isSynthetic synthetic} upper bound if the cell
-     * may be in an SSTable. It is null if that is unknown, for example while a write of the key is pending.
+     * {@link Version#ZERO} if the key is absent, and a {@linkplain Version#isSynthetic synthetic} upper bound if the
+     * cell may be in an SSTable. It is null if that is unknown, for example while a write of the key is pending.
      */
     default @Nullable Version highestVersion(Key key) {
         ReadOutcome.Found found = readFromMemory(key);

@@ -237,7 +237,8 @@ public sealed interface Failure {
      * Asks the client to send its write again with a version above {@code version}. Only a request with a {@linkplain
      * IdempotencyKey#clientId client id} gets this reply, and applications never see it.
      *
-     * @param effect {@code UNKNOWN} for a plain write, which replicas may have stored with its old version. {@code NONE}
+     * @param effect {@code UNKNOWN} for a plain write, which replicas may have stored with its old version. {@code
+     *     NONE}
      *     for a Paxos operation: this attempt has proposed nothing, but the replicas cannot prove the same for other
      *     attempts. The client may then change the version only if it knows that none of them had an effect
      * @param partitions the partitions that a clear has yet to clear, in ascending order; empty for other requests

@@ -27,8 +27,8 @@ public interface Message {
     }
 
     /**
-     * Returns the oldest supported {@link ClusterVersion}, or client protocol version, that includes everything in this message.
-     * Override it in each message that a later version adds or extends.
+     * Returns the oldest supported {@link ClusterVersion}, or client protocol version, that includes everything in this
+     * message. Override it in each message that a later version adds or extends.
      */
     default int sinceVersion() {
         return ClusterVersion.V5;

@@ -182,7 +182,9 @@ public final class WriteAttempts {
         return combined(reply);
     }
 
-    /** Records the reply to an earlier attempt. Returns the final reply if the write has now succeeded, or else null. */
+    /**
+     * Records the reply to an earlier attempt. Returns the final reply if the write has now succeeded, or else null.
+     */
     public @Nullable ClientReply onLateReply(Attempt attempt, ClientReply reply) {
         recordReply(attempt, reply, true);
         return writes.stream().allMatch(KeyWrite::hasSucceeded) ? combined(reply) : null;

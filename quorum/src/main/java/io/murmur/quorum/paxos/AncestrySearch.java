@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * majority's newest cell is the proposed cell or is derived from it. A missing link never counts as "not applied".
  *
  * <p>A plain write ends the ancestry. A proposal below it has taken effect if the proposed cell, or one cell derived
- * from it, was settled on a majority. If no such cell was acknowledged by a majority, no client has seen the result, and
- * the promises keep it that way. Replicas report these cells with their promises ({@link PeerReply.AcknowledgedCells}).
+ * from it, was settled on a majority. If no such cell was acknowledged by a majority, no client has seen the result,
+ * and the promises keep it that way. Replicas report these cells with their promises ({@link
+ * PeerReply.AcknowledgedCells}).
  *
  * @param proposals the versions of the proposals, in ascending order
  * @param lowest the version below which the search ends; not below {@link PeerRequest.Prepare#since}

@@ -57,9 +57,9 @@ import org.jspecify.annotations.Nullable;
  * it promised.
  * <h2>Fast path</h2>
  *
- * <p>With up to three replicas, the operations are applied to the local cell immediately ({@link FastPath}). If that was
- * not current, both phases follow. Such proposals for different keys share their messages ({@link WriteBatcher}). Puts,
- * deletes and reads can also be left to another replica ({@link Forwarder}).
+ * <p>With up to three replicas, the operations are applied to the local cell immediately ({@link FastPath}). If that
+ * was not current, both phases follow. Such proposals for different keys share their messages ({@link WriteBatcher}).
+ * Puts, deletes and reads can also be left to another replica ({@link Forwarder}).
  * <h2>Plain writes</h2>
  *
  * <p>Plain writes do not run Paxos, but a write that arrives below a promised ballot is not acknowledged, and is
@@ -236,7 +236,9 @@ final class CasProposer implements PendingOperation {
         state = next;
     }
 
-    /** Enters a state that takes time. The first operation has no deadline timer until then, because a batch needs none. */
+    /**
+     * Enters a state that takes time. The first operation has no deadline timer until then, because a batch needs none.
+     */
     private void await(State next) {
         enter(next);
         CasCall<?> oldest = queue.oldestPending();
@@ -331,7 +333,10 @@ final class CasProposer implements PendingOperation {
         return forwarder.hasRequests();
     }
 
-    /** Postpones the round if this shard is yielding a contended key to other coordinators. A transaction step never does. */
+    /**
+     * Postpones the round if this shard is yielding a contended key to other coordinators. A transaction step never
+     * does.
+     */
     private boolean tryYield() {
         long nanos = timer.yieldNanos(deadlineNanos);
         if (nanos == 0 || queue.hasTransactionStep()) {
@@ -352,7 +357,9 @@ final class CasProposer implements PendingOperation {
         return true;
     }
 
-    /** Applies the queued operations to a cell that may be stale. Returns null if it may already include one of them. */
+    /**
+     * Applies the queued operations to a cell that may be stale. Returns null if it may already include one of them.
+     */
     private @Nullable CasBatch applySpeculatively(@Nullable Cell current, Version nextBallot) {
         if ((current != null && !nextBallot.isAfter(current.version()))
                 || !context.replica().includesNone(key, current, queue.ids())) {
@@ -366,7 +373,9 @@ final class CasProposer implements PendingOperation {
 
     // ---- fast path
 
-    /** Tries to apply the queued operations to the local replica's cell, and to validate the result in one round trip. */
+    /**
+     * Tries to apply the queued operations to the local replica's cell, and to validate the result in one round trip.
+     */
     private boolean tryFastPath(boolean isFollowUp) {
         if (route == Route.BOTH_PHASES || !FastPath.isPossible(plan, level)) {
             return false;
@@ -944,7 +953,10 @@ final class CasProposer implements PendingOperation {
         }
     }
 
-    /** Completes operations with the cell that the replicas in the bit mask {@code holders} have, and starts the next ones. */
+    /**
+     * Completes operations with the cell that the replicas in the bit mask {@code holders} have, and starts the next
+     * ones.
+     */
     private void complete(List<Applied<?>> all, @Nullable Cell cell, int holders, long roundTripNanos) {
         enter(IDLE);
         route = Route.FAST_PATH;

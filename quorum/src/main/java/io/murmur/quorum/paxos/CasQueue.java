@@ -159,7 +159,8 @@ final class CasQueue {
     }
 
     /**
-     * Marks operations with legacy ids as possible retries once they have waited long enough for their clients to retry elsewhere.
+     * Marks operations with legacy ids as possible retries once they have waited long enough for their clients to retry
+     * elsewhere.
      *
      * @return whether any operation was newly marked
      */
@@ -177,8 +178,8 @@ final class CasQueue {
     }
 
     /**
-     * Marks first attempts with legacy ids as possible retries if a replica already knows their id. Such an attempt arrived after its
-     * own retry, so all replicas must search for it.
+     * Marks first attempts with legacy ids as possible retries if a replica already knows their id. Such an attempt
+     * arrived after its own retry, so all replicas must search for it.
      *
      * @return whether any operation was newly marked
      */

@@ -22,8 +22,8 @@ sealed interface EarlierAttempts {
     record Unknown() implements EarlierAttempts {}
 
     /**
-     * Evaluates the promises so far. Each replica has searched its own records. If that is inconclusive and the promises
-     * contain these records, they are combined.
+     * Evaluates the promises so far. Each replica has searched its own records. If that is inconclusive and the
+     * promises contain these records, they are combined.
      */
     static EarlierAttempts of(CasCall<?> call, CasRound round) {
         Version id = Objects.requireNonNull(call.origin()).version();

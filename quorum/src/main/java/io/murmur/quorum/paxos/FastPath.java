@@ -36,7 +36,9 @@ final class FastPath {
                 && (plan.size() == 1 || plan.rule(plan.paxosLevel(level)).requiredInCurrentList() == 2);
     }
 
-    /** Returns a tombstone that stands for the local cell before a blind write, or null if the key must be read first. */
+    /**
+     * Returns a tombstone that stands for the local cell before a blind write, or null if the key must be read first.
+     */
     static ReadOutcome.@Nullable Found basisOfWrite(CallContext context, Key key) {
         Version highest = context.replica().highestVersion(key);
         if (highest == null) {

@@ -204,8 +204,8 @@ public final class ReplicaPlan {
     }
 
     /**
-     * Returns whether reads and writes at a level are ordered by Paxos. With several regions, ALL and EACH_QUORUM are not,
-     * because they complement the plain writes and local reads of LOCAL_QUORUM.
+     * Returns whether reads and writes at a level are ordered by Paxos. With several regions, ALL and EACH_QUORUM are
+     * not, because they complement the plain writes and local reads of LOCAL_QUORUM.
      */
     public boolean isLinearizable(Consistency level) {
         return level instanceof Consistency.Named named

@@ -433,8 +433,8 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
     }
 
     /**
-     * Returns whether an atomic operation in flight may miss the cell that this read would return. Unlike a SERIAL read,
-     * this counts a {@link PeerReply.SettledState#FORGOTTEN} cell as settled.
+     * Returns whether an atomic operation in flight may miss the cell that this read would return. Unlike a SERIAL
+     * read, this counts a {@link PeerReply.SettledState#FORGOTTEN} cell as settled.
      */
     private boolean isUnsettled(int holders) {
         return (holders & responses.unsettled()) != 0

@@ -65,8 +65,8 @@ public final class CasAcceptor implements PaxosPromises {
     private long @Nullable [] floors;
 
     /**
-     * The highest timestamp of a retired promise in each slot. Distinguishes a late cell that a proposer may have missed
-     * from one that is merely superseded.
+     * The highest timestamp of a retired promise in each slot. Distinguishes a late cell that a proposer may have
+     * missed from one that is merely superseded.
      */
     private final SlotMaximums retired = new SlotMaximums(0);
 

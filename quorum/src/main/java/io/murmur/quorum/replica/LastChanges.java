@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records when the keys of one shard last changed in its storage, for {@link io.murmur.cluster.atomic.SnapshotRead}.
- * Each key shares two entries with other keys, as in a count-min sketch. A time can therefore be too late, which costs a
- * multi-key read its second round, but never too early. Use it only on the shard's thread.
+ * Each key shares two entries with other keys, as in a count-min sketch. A time can therefore be too late, which costs
+ * a multi-key read its second round, but never too early. Use it only on the shard's thread.
  */
 public final class LastChanges implements CellObserver {
 

@@ -31,8 +31,8 @@ public final class OperationIds {
 
     /**
      * Returns whether the operation {@code id} must not run after the operation {@code applied}: they are the same, or
-     * the second is a later write of the same client. The first then counts as applied and immediately overwritten, so a
-     * retry does not reorder a client's asynchronous writes.
+     * the second is a later write of the same client. The first then counts as applied and immediately overwritten, so
+     * a retry does not reorder a client's asynchronous writes.
      */
     public static boolean isCompletedBy(Version id, Version applied) {
         return (applied.timestamp() == id.timestamp()

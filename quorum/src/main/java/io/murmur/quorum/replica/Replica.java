@@ -472,7 +472,9 @@ public final class Replica {
         return locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key) ? null : storage.highestVersion(key);
     }
 
-    /** Waits for the pending writes of a key, reads it into the row cache, and then runs a task, even after an error. */
+    /**
+     * Waits for the pending writes of a key, reads it into the row cache, and then runs a task, even after an error.
+     */
     public void load(Key key, Runnable task) {
         read(key, false, outcome -> task.run());
     }
@@ -484,8 +486,8 @@ public final class Replica {
 
     /**
      * Promises the ballot of this shard's own proposal, which must be based on a {@link #readFromMemory} or
-     * {@link #highestVersion} in the same task. Returns false if the key is locked or the ballot is preempted. The proposal
-     * must not be sent until {@link #whenPromiseIsDurable}.
+     * {@link #highestVersion} in the same task. Returns false if the key is locked or the ballot is preempted. The
+     * proposal must not be sent until {@link #whenPromiseIsDurable}.
      */
     public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
         if (locks.isLocked(key) || promise(key, proposal, requestId) != null) {

@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Client retries</h2>
  *
  * <p>A client that gets no reply resends its write through another node, with the same version. Replicas repeat their
- * first reply ({@code RecentWrites}), even if the write has been overwritten since. A retry is therefore superseded only
- * when the outstanding replies cannot meet the level.
+ * first reply ({@code RecentWrites}), even if the write has been overwritten since. A retry is therefore superseded
+ * only when the outstanding replies cannot meet the level.
  * <h2>Ring changes</h2>
  *
  * <p>Replicas serve only requests with the partition's current epoch ({@link Replica}). When that epoch changes,

@@ -87,7 +87,9 @@ final class RegisterWorkload extends FaultyNodes {
     /** Whether to add QUORUM reads, and bursts of concurrent operations on one node. */
     boolean isBursty;
 
-    /** Whether puts are plain writes at TWO, which take effect twice if they are restamped. Otherwise they use QUORUM. */
+    /**
+     * Whether puts are plain writes at TWO, which take effect twice if they are restamped. Otherwise they use QUORUM.
+     */
     boolean hasPlainWrites;
 
     private final double plainShare;

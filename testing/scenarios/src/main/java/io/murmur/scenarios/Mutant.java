@@ -2391,7 +2391,9 @@ enum Mutant {
         }
     },
 
-    /** The id of a first attempt is ignored, so it takes the fast path or a prepared ballot without an ancestry search. */
+    /**
+     * The id of a first attempt is ignored, so it takes the fast path or a prepared ballot without an ancestry search.
+     */
     SKIP_SEARCH_FOR_FIRST_ATTEMPT("MajorityWriteTest#firstAttemptAfterItsRetryIsNotAppliedAgain") {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
@@ -2432,9 +2434,8 @@ enum Mutant {
     REORDER_WRITES_OF_CLIENT("MajorityWriteTest#earlierPutOfAClientDoesNotReplaceItsLaterOne") {
         @Override
         ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
-            return request instanceof ClientRequest.Put put
-                            && put.origin() instanceof IdempotencyKey id
-                            && id.hasClientId()
+            IdempotencyKey id = request instanceof ClientRequest.Put put ? put.origin() : null;
+            return request instanceof ClientRequest.Put put && id != null && id.hasClientId()
                     ? rewritten(
                             put,
                             put.level(),

@@ -147,7 +147,9 @@ class ExactlyOnceTest {
         assertAllSucceededAndAreLinearizable();
     }
 
-    /** Each node has one to three shards. Despite the cut, every node reaches a majority of the replicas of each key. */
+    /**
+     * Each node has one to three shards. Despite the cut, every node reaches a majority of the replicas of each key.
+     */
     @ParameterizedTest
     @CsvSource({"3, 8, false", "3, 8, true", "3, 2, false", "3, 2, true", "5, 2, false", "6, 2, true"})
     void noOutcomeIsUnknownWithSkewedClocks(int nodeCount, int keyCount, boolean isLinkCut) {

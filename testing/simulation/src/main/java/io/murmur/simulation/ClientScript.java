@@ -18,7 +18,9 @@ interface ClientScript<C, R> {
     /** Returns the delay before the next request. */
     long pauseNanos();
 
-    /** Returns a short pause, or occasionally the time until the next second, at which all clients continue together. */
+    /**
+     * Returns a short pause, or occasionally the time until the next second, at which all clients continue together.
+     */
     static long contendedPauseNanos(long nowNanos, RandomGenerator random) {
         long second = 1_000_000_000;
         return random.nextLong(2_000_000) + (random.nextInt(8) == 0 ? second - nowNanos % second : 0);

@@ -3,7 +3,8 @@ package io.murmur.cluster.message;
 import io.murmur.protocol.Message;
 
 /**
- * Acknowledges several writes of a {@link StoreWrites} batch. Equivalent to one {@link PeerReply.WriteReply} without a superseding version for each, which for a proposal means that it was accepted.
+ * Acknowledges several writes of a {@link StoreWrites} batch. Equivalent to one {@link PeerReply.WriteReply} without a
+ * superseding version for each, which for a proposal means that it was accepted.
  *
  * @param stored a bit mask of the acknowledged writes, indexed by {@linkplain PeerCalls#partOf part}
  */

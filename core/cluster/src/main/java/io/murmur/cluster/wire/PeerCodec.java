@@ -203,7 +203,9 @@ final class PeerCodec {
         throw new MalformedException("expected a write, but found message type " + type);
     }
 
-    /** Writes a blind proposal. Its only link usually leads from the cell to the basis, whose versions are not repeated. */
+    /**
+     * Writes a blind proposal. Its only link usually leads from the cell to the basis, whose versions are not repeated.
+     */
     private static void writeBlindAccept(WireWriter out, PeerRequest.Accept accept, HeaderCodec header) {
         Digest basis = accept.basis();
         List<PeerReply.ProposalRecord> links = accept.links();

@@ -16,7 +16,9 @@ public final class ClusterVersion {
     /** The versions of the clusters in which this release can run. */
     public static final VersionRange RELEASED = new VersionRange(V5, V6);
 
-    /** The version after the newest one of this release. It exists so that tests can upgrade a cluster of this release. */
+    /**
+     * The version after the newest one of this release. It exists so that tests can upgrade a cluster of this release.
+     */
     public static final int TEST_ONLY = RELEASED.newest() + 1;
 
     /** The versions that this build can encode and decode. */

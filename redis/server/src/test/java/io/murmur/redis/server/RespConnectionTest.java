@@ -337,7 +337,7 @@ class RespConnectionTest {
     void prefetchedReadsWaitForEarlierWrite() {
         send("set a", "get b", "get a", "get c", "set c", "get d", "ping");
         assertThat(started.keySet()).containsExactly("set a", "get b");
-        assertThat(prefetchSizes).containsExactly(3);
+        assertThat(prefetchSizes).containsExactly(6);
 
         complete("set a");
         assertThat(started.keySet()).containsExactly("get b", "get a", "get c");
