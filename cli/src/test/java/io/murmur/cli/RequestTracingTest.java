@@ -62,9 +62,11 @@ class RequestTracingTest {
         try (MurmurClient client = cluster.client()) {
             Cache<String, String> cache = TestCluster.strings(client);
 
-            RequestTrace put = cache.put("key", "value", TRACED).trace().orElseThrow();
+            RequestOptions plain = TRACED.consistency(ConsistencyLevel.THREE);
+
+            RequestTrace put = cache.put("key", "value", plain).trace().orElseThrow();
             RequestTrace get = cache.read("key", TRACED).trace().orElseThrow();
-            RequestTrace delete = cache.delete("key", TRACED).trace().orElseThrow();
+            RequestTrace delete = cache.delete("key", plain).trace().orElseThrow();
 
             for (RequestTrace write : List.of(put, delete)) {
                 assertThat(write.steps())
@@ -82,6 +84,11 @@ class RequestTracingTest {
                     .contains("cell", "digest")
                     .hasSize(3);
             assertThat(cache.read("key").trace()).isEmpty();
+            // A write at ALL uses Paxos, so its trace can also have a prepare phase.
+            assertThat(cache.put("other", "value", TRACED).trace().orElseThrow().steps())
+                    .filteredOn(step -> step.response().equals("held"))
+                    .extracting(RequestTrace.ReplicaRequest::node)
+                    .containsOnly("a", "b", "c");
         }
     }
 
