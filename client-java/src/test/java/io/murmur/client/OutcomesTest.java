@@ -203,6 +203,22 @@ class OutcomesTest {
     // Unresponsive nodes.
 
     @Test
+    void writeIsRetriedLaterWhileAllNodesAreSlow() {
+        cluster.nodes().forEach(node -> node.when(ClientRequest.Put.class, (request, peer) -> {}));
+        DefaultMurmurClient hedging = hedgingClient();
+        RequestOptions patient = RequestOptions.defaults().timeout(Duration.ofSeconds(10));
+        CompletableFuture<WriteResult> put = FakeCluster.texts(hedging).async().put("k", "v", patient);
+        FakeCluster.await(() -> !owner.received(ClientRequest.Put.class).isEmpty());
+
+        clock.advance(hedging, Duration.ofSeconds(1));
+        assertThat(hedging.router().retries()).isOne();
+
+        clock.advance(hedging, Duration.ofSeconds(2));
+        assertThat(hedging.router().retries()).isGreaterThan(1);
+        assertThat(put).isNotDone();
+    }
+
+    @Test
     void readFailsOverFromUnresponsiveNode() {
         Cache<String, String> hedging = FakeCluster.texts(hedgingClient());
         owner.when(ClientRequest.Get.class, FakeNode.silence());

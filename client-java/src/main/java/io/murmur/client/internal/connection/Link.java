@@ -61,6 +61,8 @@ public final class Link implements Connection.Listener {
     /** Slow requests that were retried on other nodes. Their replies are still accepted. */
     private final Map<Long, Overdue> overdue = new HashMap<>();
 
+    private @Nullable Long slowUntilNanos;
+
     /** The highest request id that has received a reply. */
     private long highestRepliedId;
 
@@ -320,5 +322,14 @@ public final class Link implements Connection.Listener {
 
     private static boolean isTimeout(ClientReply.Result result) {
         return result instanceof ClientReply.Failed failed && failed.failure() instanceof Failure.Timeout;
+    }
+
+    /** Records that a reply is late. Unlike a suspicion, this lasts even if a probe succeeds. */
+    void markSlow(long untilNanos) {
+        slowUntilNanos = untilNanos;
+    }
+
+    boolean isSlow(long nowNanos) {
+        return slowUntilNanos != null && slowUntilNanos - nowNanos > 0;
     }
 }

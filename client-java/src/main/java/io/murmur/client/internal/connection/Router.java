@@ -45,6 +45,7 @@ public final class Router implements Link.Listener {
 
     private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MAX_SLOW_WRITE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RING_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** How often a node of another region is asked for its ring. */
@@ -497,6 +498,7 @@ public final class Router implements Link.Listener {
             }
             if (late != null) {
                 link.suspect(now + SUSPECT_NANOS);
+                link.markSlow(now + SUSPECT_NANOS);
                 late.forEach(call -> late(call, link, now));
             } else if (link.isProbeDue(now, known.ring())) {
                 probe(link, now);
@@ -564,7 +566,7 @@ public final class Router implements Link.Listener {
         boolean isFree = link.isSilentSince(call) || (call.retriesUntilDeadline() && !call.isRetryExpensive());
         if (call.isDone()) {
             link.markOverdue(call);
-        } else if (call.mayOvertakeAttempt() && mayRetry(call, 0, isFree)) {
+        } else if (call.mayOvertakeAttempt() && !wouldCompete(call, now) && mayRetry(call, 0, isFree)) {
             call.markAttemptOverdue();
             link.markOverdue(call);
             route(call);
@@ -584,6 +586,17 @@ public final class Router implements Link.Listener {
                             0,
                             call.effect()));
         }
+    }
+
+    /**
+     * Returns whether a write should keep waiting, because all nodes are slow. A retry would be no faster, and the Paxos
+     * rounds of both attempts would preempt each other.
+     */
+    private boolean wouldCompete(PendingCall call, long now) {
+        return call.isWrite()
+                && call.nanosSinceSent(now) < Math.min(MAX_SLOW_WRITE_NANOS, call.nanosLeft(now))
+                && links.connected() > 1
+                && links.all().stream().filter(link -> link.isSlow(now)).count() >= links.connected();
     }
 
     /** Fetches the ring from the given node, or from any node if that one is null or unavailable. */
