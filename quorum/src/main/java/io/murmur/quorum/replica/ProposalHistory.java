@@ -50,22 +50,33 @@ final class ProposalHistory {
     private static final int FLAGS = 3;
     private static final int VERSION = 4;
     private static final int BASIS = 7;
-    private static final int FIELDS = 10;
+    
+/** The id of a proposal's only operation, if its result is empty, as that of a put is. */
+private static final int ONLY_ID = 10;
+
+private static final int FIELDS = 13;
 
     private static final long IS_ACCEPTED = 1;
-    private static final long HAS_BASIS = 2;
+    private static final long HAS_BASIS = 2; private static final long HAS_ONLY_ID = 4;
 
     private long[] records = new long[MIN_CAPACITY * FIELDS];
     private List<List<AppliedOperation>> operations = new ArrayList<>(Collections.nCopies(MIN_CAPACITY, List.of()));
-    /** The number of the latest proposal in each hash bucket. There are as many buckets as records. */
-    private long[] latest = new long[MIN_CAPACITY];
+    /**
+ * Two entries for each hash bucket: the number of its latest proposal, and its highest timestamp. Adding a new version
+ * thus reads no old record. There are as many buckets as records.
+ */
+private long[] buckets = new long[2 * MIN_CAPACITY];
 
-    private long oldest = NONE + 1;
+private int capacity = MIN_CAPACITY;
+private long oldest = NONE + 1;
     private long next = oldest;
     private long bytes;
 
     /** The value of {@link #next} at the latest conflict. */
     private long lastConflict = NONE;
+
+/** The number of the latest proposal with operation ids. */
+private long lastWithIds = NONE;
 
     /** Records that coordinators compete for a key, so that some of the retained proposals may be in doubt. */
     void recordConflict() {
@@ -90,7 +101,7 @@ final class ProposalHistory {
         NavigableMap<Version, ProposalRecord> found = new TreeMap<>(Comparator.reverseOrder());
         long hash = KeyHash.of(key);
         long lowest = minTimestamp;
-        for (long number = latest[index(hash)]; reaches(number, lowest); number = field(number, PREVIOUS)) {
+        for (long number = head(hash, lowest); reaches(number, lowest); number = field(number, PREVIOUS)) {
             if (field(number, KEY_HASH) == hash && field(number, VERSION) >= lowest) {
                 ProposalRecord link = link(number);
                 found.put(link.version(), link);
@@ -110,7 +121,7 @@ final class ProposalHistory {
             number = append(hash, link);
         }
         records[index(number) * FIELDS + FLAGS] |= isAccepted ? IS_ACCEPTED : 0;
-        setOperations(number, link.operations());
+        recordOperations(number, link.operations());
         while (bytes > MAX_BYTES) {
             discardOldest();
         }
@@ -118,7 +129,7 @@ final class ProposalHistory {
 
     private long find(long hash, Version version) {
         long timestamp = version.timestamp();
-        for (long number = latest[index(hash)]; reaches(number, timestamp); number = field(number, PREVIOUS)) {
+        for (long number = head(hash, timestamp); reaches(number, timestamp); number = field(number, PREVIOUS)) {
             if (field(number, VERSION) == timestamp
                     && field(number, KEY_HASH) == hash
                     && version(number, VERSION).equals(version)) {
@@ -128,16 +139,19 @@ final class ProposalHistory {
         return NONE;
     }
 
-    /** Returns whether the chain that starts at a proposal may contain this timestamp or a higher one. */
+    /** Returns the latest proposal of a bucket, unless all its timestamps are below this one. */
+private long head(long hash, long timestamp) { int bucket = 2 * index(hash); return buckets[bucket + 1] >= timestamp ? buckets[bucket] : NONE; }
+
+/** Returns whether the chain that starts at a proposal may contain this timestamp or a higher one. */
     private boolean reaches(long number, long timestamp) {
         return number >= oldest && field(number, MAX_TIMESTAMP) >= timestamp;
     }
 
     private long append(long hash, ProposalRecord link) {
-        if (next - oldest == latest.length) {
+        if (next - oldest == capacity) {
             boolean mayBeInDoubt = lastConflict >= oldest
                     && link.version().wallMillis() - version(oldest, VERSION).wallMillis() < MAX_DOUBT_MILLIS;
-            if (latest.length < (bytes > 0 || mayBeInDoubt ? MAX_CAPACITY : CAPACITY_WITHOUT_IDS)) {
+            if (capacity < (lastWithIds >= oldest || mayBeInDoubt ? MAX_CAPACITY : CAPACITY_WITHOUT_IDS)) {
                 grow();
             } else {
                 discardOldest();
@@ -152,22 +166,16 @@ final class ProposalHistory {
         return next++;
     }
 
-    private void chain(long number) {
-        int at = index(number) * FIELDS;
-        int bucket = index(records[at + KEY_HASH]);
-        long previous = latest[bucket];
-        long timestamp = records[at + VERSION];
-        records[at + PREVIOUS] = previous;
-        records[at + MAX_TIMESTAMP] = reaches(previous, timestamp) ? field(previous, MAX_TIMESTAMP) : timestamp;
-        latest[bucket] = number;
-    }
+private void chain(long number) { int at = index(number) * FIELDS; int bucket = 2 * index(records[at + KEY_HASH]);
+records[at + PREVIOUS] = buckets[bucket]; records[at + MAX_TIMESTAMP] = Math.max(buckets[bucket + 1], records[at + VERSION]);
+buckets[bucket] = number; buckets[bucket + 1] = records[at + MAX_TIMESTAMP]; }
 
     private void grow() {
         long[] oldRecords = records;
         List<List<AppliedOperation>> oldOperations = operations;
-        latest = new long[2 * latest.length];
-        records = new long[latest.length * FIELDS];
-        operations = new ArrayList<>(Collections.nCopies(latest.length, List.of()));
+        capacity *= 2; buckets = new long[2 * capacity];
+        records = new long[capacity * FIELDS];
+        operations = new ArrayList<>(Collections.nCopies(capacity, List.of()));
         for (long number = oldest; number < next; number++) {
             int oldIndex = index(number) % oldOperations.size();
             System.arraycopy(oldRecords, oldIndex * FIELDS, records, index(number) * FIELDS, FIELDS);
@@ -180,7 +188,15 @@ final class ProposalHistory {
         setOperations(oldest++, List.of());
     }
 
-    private void setOperations(long number, List<AppliedOperation> applied) {
+    private void recordOperations(long number, List<AppliedOperation> applied) {
+if (applied.isEmpty()) { return; }
+lastWithIds = Math.max(lastWithIds, number);
+AppliedOperation first = applied.getFirst();
+if (applied.size() == 1 && first.hasFullResult() && first.value() == null) {
+int at = index(number) * FIELDS; records[at + FLAGS] |= HAS_ONLY_ID; write(at + ONLY_ID, first.name());
+} else { setOperations(number, applied); } }
+
+private void setOperations(long number, List<AppliedOperation> applied) {
         if (bytes > 0 || !applied.isEmpty()) {
             bytes += weightBytes(applied) - weightBytes(operations.set(index(number), applied));
         }
@@ -196,7 +212,8 @@ final class ProposalHistory {
 
     private ProposalRecord link(long number) {
         Version basis = (field(number, FLAGS) & HAS_BASIS) == 0 ? null : version(number, BASIS);
-        return new ProposalRecord(version(number, VERSION), basis, operations.get(index(number)));
+        List<AppliedOperation> applied = (field(number, FLAGS) & HAS_ONLY_ID) == 0 ? operations.get(index(number)) : List.of(new AppliedOperation(version(number, ONLY_ID), true, null));
+return new ProposalRecord(version(number, VERSION), basis, applied);
     }
 
     private Version version(long number, int field) {
@@ -215,6 +232,6 @@ final class ProposalHistory {
 
     /** Maps a proposal's number to its record, or a key's hash to its bucket. */
     private int index(long numberOrHash) {
-        return (int) numberOrHash & (latest.length - 1);
+        return (int) numberOrHash & (capacity - 1);
     }
 }

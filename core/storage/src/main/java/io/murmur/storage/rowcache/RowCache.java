@@ -1,5 +1,6 @@
 package io.murmur.storage.rowcache;
 
+import io.murmur.model.Version;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -109,7 +110,10 @@ public final class RowCache {
         return row == Slabs.NONE ? null : records.cell(rows.record(row));
     }
 
-    /** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */
+    /** Returns the version of a key's cell without counting a use, or null if it is not cached. */
+public @Nullable Version version(Key key) { int row = index.find(key); return row == Slabs.NONE ? null : records.version(rows.record(row)); }
+
+/** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */
     public void put(Key key, Cell cell) {
         int previous = index.find(key);
         int hash = key.hashCode();
