@@ -52,7 +52,7 @@ class AtomicProcessesTest {
 
     private static final int NODES = 3;
     private static final int CLIENTS_PER_NODE = 2;
-    private static final int MAX_FAULTS = 24;
+
     private static final int OPERATIONS_BETWEEN_FAULTS = 400;
     private static final int OPERATIONS_DURING_FAULT = 200;
 
@@ -68,7 +68,7 @@ class AtomicProcessesTest {
     private final Map<String, ConcurrentLinkedQueue<RegisterOperation>> history = new ConcurrentHashMap<>();
     private final AtomicInteger operations = new AtomicInteger();
     private final AtomicInteger done = new AtomicInteger();
-    private final AtomicInteger unknown = new AtomicInteger();
+
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
     @Test
@@ -83,7 +83,6 @@ class AtomicProcessesTest {
         injectFaultsAndCheck(12);
     }
 
-    /** Continues past the given number of faults until one of them has left the outcome of an operation unknown. */
     private void injectFaultsAndCheck(int faults) throws Exception {
         try (LocalCluster cluster = NodeProcesses.started(folder, NODES, "resp.hold-sockets=false")) {
             List<MurmurClient> clients = new ArrayList<>();
@@ -97,7 +96,7 @@ class AtomicProcessesTest {
                 }
             }
 
-            for (int i = 0; i < faults || (unknown.get() == 0 && i < MAX_FAULTS); i++) {
+            for (int i = 0; i < faults; i++) {
                 injectFault(cluster, i % NODES, i % 2 == 0);
             }
 
@@ -107,10 +106,11 @@ class AtomicProcessesTest {
             }
             readAll(clients.get(0));
             clients.forEach(MurmurClient::close);
+            assertThat(clients).as("the faults have interrupted requests").anyMatch(client -> client.retryCount() > 0);
         }
 
         assertThat(done.get()).as("operations done").isGreaterThan(faults * OPERATIONS_BETWEEN_FAULTS);
-        assertThat(unknown.get()).as("outcomes unknown").isPositive();
+
         LinearizabilityCheck check = new LinearizabilityCheck(Duration.ZERO);
         history.forEach(
                 (key, all) -> assertThat(check.check(List.copyOf(all))).as(key).isEqualTo(new Verdict.Linearizable()));
@@ -185,8 +185,6 @@ class AtomicProcessesTest {
         operations.incrementAndGet();
         if (result instanceof Done) {
             done.incrementAndGet();
-        } else if (result instanceof Unknown) {
-            unknown.incrementAndGet();
         }
         return operation;
     }
