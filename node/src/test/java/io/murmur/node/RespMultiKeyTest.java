@@ -40,6 +40,13 @@ class RespMultiKeyTest {
     }
 
     @Test
+    void eachQuorumIsAtomicInOneRegion() throws Exception {
+        String writes = "MURMUR LEVEL WRITE each_quorum; " + STRINGS;
+        assertThat(repliesDuring(writes, "MURMUR WITH READ each_quorum EXISTS a b c d"))
+                .isSubsetOf("0", "4");
+    }
+
+    @Test
     void movingMemberIsInExactlyOneSet() throws Exception {
         run("SADD a m");
         assertThat(repliesDuring("SMOVE a b m; SMOVE b a m", "ZUNION 2 a b WITHSCORES"))

@@ -442,11 +442,13 @@ public final class ClusterKeyspace implements Keyspace {
         if (write.equals(Consistency.QUORUM) || write.equals(Consistency.SERIAL)) {
             return Consistency.SERIAL;
         }
-        if (!write.equals(Consistency.LOCAL_QUORUM) && !write.equals(Consistency.LOCAL_SERIAL)) {
-            return null;
+        if (data.ring().hasOneRegion()) {
+            // The majority levels are equivalent, and transactions of the same level are batched.
+            return call.levels().matchesAtomicLevel(write, true) ? call.levels().atomic() : null;
         }
-        // In a single region the levels are equivalent, and transactions of the same level are batched.
-        return data.ring().hasOneRegion() ? call.levels().atomic() : Consistency.LOCAL_SERIAL;
+        return write.equals(Consistency.LOCAL_QUORUM) || write.equals(Consistency.LOCAL_SERIAL)
+                ? Consistency.LOCAL_SERIAL
+                : null;
     }
 
     @Override

@@ -57,7 +57,10 @@ public record Levels(
     /** Returns whether a level needs the same majority as {@linkplain #atomic atomic} operations. */
     public boolean matchesAtomicLevel(Consistency level, boolean hasOneRegion) {
         boolean isLocal = level.equals(Consistency.LOCAL_QUORUM) || level.equals(Consistency.LOCAL_SERIAL);
-        boolean isMajority = isLocal || level.equals(Consistency.QUORUM) || level.equals(Consistency.SERIAL);
+        boolean isMajority = isLocal
+                || level.equals(Consistency.QUORUM)
+                || level.equals(Consistency.SERIAL)
+                || (hasOneRegion && level.equals(Consistency.EACH_QUORUM));
         return isMajority && (hasOneRegion || isLocal == isLocalSerial());
     }
 
