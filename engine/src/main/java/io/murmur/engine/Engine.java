@@ -699,8 +699,8 @@ public final class Engine implements Receiver {
     }
 
     /** Starts an atomic read of a number of keys. The result is the requester to pass to {@link #call}. */
-    public SnapshotRead startSnapshotRead(int keys, Requester client) {
-        return uptimes.startRead(keys, client, rings.current());
+    public SnapshotRead startSnapshotRead(int keys, Requester client, long wallMillis) {
+        return uptimes.startRead(keys, client, rings.current(), wallMillis);
     }
 
     /** Runs a request for a client that cannot read pages; see {@link PagedStringReplies}. */

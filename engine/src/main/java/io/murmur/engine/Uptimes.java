@@ -69,7 +69,7 @@ final class Uptimes {
         peers.keySet().removeIf(node -> ring.member(node) == null);
     }
 
-    SnapshotRead startRead(int keys, Requester client, Ring ring) {
-        return new SnapshotRead(keys, client, now().nanos(), new HashMap<>(peers), ring.epoch());
+    SnapshotRead startRead(int keys, Requester client, Ring ring, long wallMillis) {
+        return new SnapshotRead(keys, client, now().nanos(), wallMillis, new HashMap<>(peers), ring.epoch());
     }
 }

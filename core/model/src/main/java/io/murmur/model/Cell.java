@@ -189,6 +189,12 @@ public sealed interface Cell {
         return visible != null ? visible : new Tombstone(cell == null ? Version.ZERO : cell.lastChange());
     }
 
+    /** Returns whether a cell is a value that is still visible at one time, and has expired at another. */
+    static boolean expiresBetween(@Nullable Cell cell, long fromMillis, long toMillis) {
+        long expiryMillis = cell instanceof Live live ? ExpiredStub.originalExpiry(live) : NEVER;
+        return fromMillis < expiryMillis && expiryMillis <= toMillis;
+    }
+
     /**
      * Returns the expiry time for an eviction tombstone, which replaces an individually evicted value. The
      * result is the negated write time of the evicted value, so readers see the entry as expired and change feeds can

@@ -41,6 +41,11 @@ public final class HybridClock {
         last = Math.max(last, Math.min(version.timestamp(), MAX_OBSERVED_TIMESTAMP));
     }
 
+    /** Returns the physical time, in milliseconds since the Unix epoch. */
+    public long wallMillis() {
+        return clock.wallMillis();
+    }
+
     /** Returns the time of the greatest version issued or observed, in milliseconds since the Unix epoch. */
     public long highWaterMillis() {
         return last >>> Version.COUNTER_BITS;

@@ -162,7 +162,10 @@ final class CellLookup {
 
     /** Returns the version of a key's newest cell, or a synthetic upper bound if that may be in an SSTable. */
     Version highestVersion(Key key) {
-        Version ofRow = cached.version(key); if (ofRow != null) { return ofRow; }
+        Version ofRow = cached.version(key);
+        if (ofRow != null) {
+            return ofRow;
+        }
         Cell unflushed = memtables.get(key);
         Version highest = unflushed == null ? Version.ZERO : unflushed.version();
         for (SsTable table : tables.candidates(key, highest.timestamp())) {

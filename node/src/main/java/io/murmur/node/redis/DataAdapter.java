@@ -66,8 +66,8 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public SnapshotRead startSnapshotRead(int keys, Requester client) {
-        return engine.startSnapshotRead(keys, client);
+    public SnapshotRead startSnapshotRead(int keys, Requester client, long wallMillis) {
+        return engine.startSnapshotRead(keys, client, wallMillis);
     }
 
     @Override

@@ -101,7 +101,7 @@ public final class CallLimits {
     }
 
     /** Returns whether a value expired so recently that a node with a lagging clock may still consider it live. */
-    public boolean expiredWithinClockSkew(Cell cell, long wallMillis) {
+    public boolean expiredWithinClockSkew(@Nullable Cell cell, long wallMillis) {
         long maxSkewMillis = 2 * settings.maxClockDrift().toMillis();
         return cell instanceof Cell.Live live
                 && wallMillis >= live.expiresAtMillis()

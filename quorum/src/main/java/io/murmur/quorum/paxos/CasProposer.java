@@ -389,9 +389,15 @@ final class CasProposer implements PendingOperation {
             return true;
         }
         route = Route.BOTH_PHASES;
-        CasBatch batch = local == null
-                ? null
-                : applySpeculatively(local.cell(), context.hybridClock().stamp());
+        if (local == null) {
+            return false;
+        }
+        Version next = context.hybridClock().stamp();
+        if (!isBlind && Cell.expiresBetween(local.cell(), context.wallMillis(), next.wallMillis())) {
+            // Peers would conclude from the ballot that the operations have seen the value as expired.
+            return false;
+        }
+        CasBatch batch = applySpeculatively(local.cell(), next);
         if (batch == null || batch.isEmpty() || batch.hasUnrecordedIds()) {
             return false;
         }
@@ -445,7 +451,7 @@ final class CasProposer implements PendingOperation {
                 || batch.hasIds()
                 || batch.hasFence()
                 || !context.replica().isSettled(key, local)
-                || (local != null && context.limits().expiredWithinClockSkew(local, context.wallMillis()))) {
+                || context.limits().expiredWithinClockSkew(local, context.wallMillis())) {
             return false;
         }
         CasRound round = newRound();

@@ -340,8 +340,7 @@ final class CasRound {
      * just expired: a node with a lagging clock could still see such a value, so a tombstone must replace it.
      */
     boolean canSkipAccept(@Nullable Cell current) {
-        return isSettled(current)
-                && (current == null || !context.limits().expiredWithinClockSkew(current, context.wallMillis()));
+        return isSettled(current) && !context.limits().expiredWithinClockSkew(current, context.wallMillis());
     }
 
     Failure unavailable() {

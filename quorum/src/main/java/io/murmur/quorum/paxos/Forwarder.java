@@ -152,9 +152,10 @@ final class Forwarder implements PeerCalls.ReplyHandler {
         context.times().recordRoundTrip(now - request.sentNanos());
         call.recordWait(WaitCause.REPLICA, now);
         call.trace().recordForwardedResult(target);
+        // The replica's clock has decided whether the value has expired.
         Applied<?> applied = result.value() == null
                 ? call.restoreResult(null)
-                : call.apply(result.value(), true, context.wallMillis(), now, context.times());
+                : call.apply(result.value(), true, 0, now, context.times());
         applied.complete(
                 version, result.holders(), plan.rule(Consistency.SERIAL).required(plan.all(), plan));
     }

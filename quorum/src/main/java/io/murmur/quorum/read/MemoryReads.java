@@ -93,7 +93,9 @@ final class MemoryReads {
         Read read = new Read(key, level, plan, deadlineNanos, countsAsAccess, found.cell(), caller);
         if (isSingleReplica) {
             shared.hedgeLimiter().recordRead();
-            complete(read, 1 << plan.self());
+            // Reading the clock costs about a tenth of this path, so skip it for values without a TTL.
+            boolean canExpire = found.cell() instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
+            complete(read, 1 << plan.self(), canExpire ? context.wallMillis() : 0);
             return true;
         }
         Cell held = found.cell();
@@ -174,11 +176,9 @@ final class MemoryReads {
      *
      * @param holders the replicas known to hold the read's cell
      */
-    private void complete(Read read, int holders) {
+    private void complete(Read read, int holders, long wallMillis) {
         Cell cell = read.cell();
-        // Reading the clock costs about a tenth of this path, so skip it for values without a TTL.
-        boolean canExpire = cell instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
-        Cell.Live visible = Cell.visible(cell, canExpire ? context.wallMillis() : 0);
+        Cell.Live visible = Cell.visible(cell, wallMillis);
         if (read.countsAsAccess()) {
             if (visible == null) {
                 context.accessListener().onMiss(read.key(), cell);
@@ -294,8 +294,9 @@ final class MemoryReads {
                 context.calls().close(id);
             }
             long elapsedNanos = context.now() - startedNanos;
+            long wallMillis = context.wallMillis();
             // A slow read needs a trace for the slow log.
-            detach(context.isSlow(elapsedNanos) ? same | others : others, false);
+            detach(others | (context.isSlow(elapsedNanos) ? same : justExpired(same, wallMillis)), false);
             long confirmed = same & attached;
             attached &= ~same;
             BatchMasks.forEach(same & ~confirmed, index -> {
@@ -316,11 +317,23 @@ final class MemoryReads {
                 SnapshotRead snapshot = read.caller().snapshot();
                 if (snapshot != null
                         && snapshot.wasHeldAtStart(peer, compared.timesOf(index))
-                        && context.isUnchangedSince(snapshot, read.key())) {
+                        && context.isUnchangedSince(snapshot, read.key())
+                        && !snapshot.hasExpiredSinceStart(read.cell(), wallMillis)) {
                     read.caller().onCurrentAtStart();
                 }
-                complete(read, 1 << read.plan().self() | 1 << read.plan().indexOf(peer));
+                complete(read, 1 << read.plan().self() | 1 << read.plan().indexOf(peer), wallMillis);
             });
+        }
+
+        /** Returns those of the given reads whose value a slower clock may not consider expired yet. */
+        private long justExpired(long mask, long wallMillis) {
+            long expired = 0;
+            for (int index = 0; index < reads.size(); index++) {
+                if (context.limits().expiredWithinClockSkew(reads.get(index).cell(), wallMillis)) {
+                    expired |= 1L << index;
+                }
+            }
+            return expired & mask;
         }
 
         private void forward(PeerReply reply) {

@@ -370,7 +370,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         responses.compareWith(newest);
         int equal = responses.equal() & replied;
         int older = responses.older() & replied;
-        if (call.trace().level().isSerial() && !canSkipPaxos(newest, equal)) {
+        if (call.trace().level().isSerial() && !rule.isMetBy(equal & responses.settled(), plan)) {
             readThroughPaxos();
             return;
         }
@@ -425,13 +425,6 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         call.readThroughPaxos();
     }
 
-    /** Returns whether a SERIAL read can skip Paxos: the cell is settled on a quorum and has not just expired. */
-    private boolean canSkipPaxos(@Nullable Cell found, int holders) {
-        long now = context.wallMillis();
-        return rule.isMetBy(holders & responses.settled(), plan)
-                && (found == null || !context.limits().expiredWithinClockSkew(found, now));
-    }
-
     /**
      * Returns whether an atomic operation in flight may miss the cell that this read would return. Unlike a SERIAL
      * read, this counts a {@link PeerReply.SettledState#FORGOTTEN} cell as settled.
@@ -455,8 +448,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         if (cell != null) {
             call.repair(older, context.calls().nextId(), cell, Reason.DISAGREEMENT);
         }
-        call.reportIfCurrentAtStart(cell, holders, heldAtStart);
-        call.complete(cell, holders);
+        call.complete(cell, holders, call.wasHeldAtStart(cell, holders, heldAtStart));
         if (paxosFallback != null && context.environment().random().nextInt(READS_PER_REWRITE) == 0) {
             call.rewriteInBackground();
         }

@@ -195,32 +195,40 @@ final class ReadCall {
     }
 
     /**
-     * Notifies the caller if a majority has held a cell since the {@link #snapshot} started. That proves nothing about
-     * an intent or a tagged value, whose meaning depends on other keys.
+     * Returns whether a majority has held a cell since the {@link #snapshot} started. That proves nothing about an intent
+     * or a tagged value, whose meaning depends on other keys.
      *
      * @param holders the replicas that hold the cell
      * @param unchangedPeers the peers on which the key has not changed since the start
      */
-    void reportIfCurrentAtStart(@Nullable Cell cell, int holders, int unchangedPeers) {
+    boolean wasHeldAtStart(@Nullable Cell cell, int holders, int unchangedPeers) {
         SnapshotRead snapshot = snapshot();
         if (snapshot == null || TypedValue.dependsOnOtherKeys(cell)) {
-            return;
+            return false;
         }
         int self = plan.self() >= 0 && context.isUnchangedSince(snapshot, trace.key()) ? 1 << plan.self() : 0;
-        if (rule.isMetBy(holders & (unchangedPeers | self), plan)) {
-            Objects.requireNonNull(trace.caller()).onCurrentAtStart();
-        }
+        return rule.isMetBy(holders & (unchangedPeers | self), plan);
     }
 
     /**
      * Completes the read with a cell, handling expiry, transaction locks and tags.
      *
      * @param holders the replicas that hold the cell
+     * @param wasHeldAtStart see {@link #wasHeldAtStart}
      */
-    void complete(@Nullable Cell cell, int holders) {
-        Cell.Live visible = Cell.visible(cell, context.wallMillis());
+    void complete(@Nullable Cell cell, int holders, boolean wasHeldAtStart) {
+        long wallMillis = context.wallMillis();
+        Cell.Live visible = Cell.visible(cell, wallMillis);
         if (visible == null && countsAsAccess) {
             context.accessListener().onMiss(trace.key(), cell);
+        }
+        if (context.limits().expiredWithinClockSkew(cell, wallMillis) && isOrderedWithPaxos()) {
+            // A node with a slower clock would still return the value, so a tombstone must replace it.
+            readThroughPaxos();
+            return;
+        }
+        if (wasHeldAtStart && !Objects.requireNonNull(snapshot()).hasExpiredSinceStart(cell, wallMillis)) {
+            Objects.requireNonNull(trace.caller()).onCurrentAtStart();
         }
         TransactionLock lock = TransactionLock.of(visible);
         if (lock != null && !readsSingleReplica(trace.level())) {
@@ -238,7 +246,7 @@ final class ReadCall {
             // A single replica, or a region other than the transaction's, may be stale anyway. Return the value from
             // before the lock.
             shared.atomics().lockFound(trace.key(), lock);
-            visible = Cell.visible(lock.previous(), context.wallMillis());
+            visible = Cell.visible(lock.previous(), wallMillis);
         }
         Version version = cell == null ? null : cell.version();
         if (visible == null || TagEnvelope.tags(visible).isEmpty()) {

@@ -248,7 +248,7 @@ final class ReadRepair implements PendingOperation {
         }
         if (responses.isMet()) {
             int holders = responses.acknowledged();
-            end(read -> read.complete(merged, holders));
+            end(read -> read.complete(merged, holders, false));
         } else if (responses.cannotSucceed()) {
             if (context.plans().isOutdated(call.plan())) {
                 end(ReadRepair::reroute);

@@ -103,6 +103,9 @@ public final class CasAcceptor implements PaxosPromises {
         /** The slot's eviction count at the first of this key's consecutive promises. */
         private final int evictionsBefore;
 
+        /** The time of the ballot of the first of this key's consecutive promises. */
+        private final long firstBallotMillis;
+
         /** Whether the key had no promise before this one. */
         private boolean isFirst;
 
@@ -111,7 +114,9 @@ public final class CasAcceptor implements PaxosPromises {
                 long requestId,
                 @Nullable Version unsettled,
                 boolean isPromisedAhead,
-                int evictionsBefore) {
+                int evictionsBefore,
+                long firstBallotMillis) {
+            this.firstBallotMillis = firstBallotMillis;
             this.evictionsBefore = evictionsBefore;
             this.ballot = ballot;
             this.requestId = requestId;
@@ -125,7 +130,7 @@ public final class CasAcceptor implements PaxosPromises {
         }
 
         private Promise withUnsettled(Version missed) {
-            return new Promise(ballot, requestId, missed, isPromisedAhead, evictionsBefore);
+            return new Promise(ballot, requestId, missed, isPromisedAhead, evictionsBefore, firstBallotMillis);
         }
     }
 
@@ -256,8 +261,14 @@ public final class CasAcceptor implements PaxosPromises {
         Version before = previous == null ? null : previous.ballot;
         Invariants.check(before == null || ballot.isAfter(before), "a promise went back from %s to %s", before, ballot);
         Promise promise = previous == null
-                ? new Promise(ballot, requestId, null, isPromisedAhead, evictionsIn(key.slot()))
-                : new Promise(ballot, requestId, previous.unsettled, isPromisedAhead, previous.evictionsBefore);
+                ? new Promise(ballot, requestId, null, isPromisedAhead, evictionsIn(key.slot()), ballot.wallMillis())
+                : new Promise(
+                        ballot,
+                        requestId,
+                        previous.unsettled,
+                        isPromisedAhead,
+                        previous.evictionsBefore,
+                        previous.firstBallotMillis);
         promise.isFirst = previous == null;
         promises.putLast(key, promise);
         bytes += previous == null ? key.bytes().length : 0;
@@ -384,8 +395,12 @@ public final class CasAcceptor implements PaxosPromises {
         boolean isEvictedSince = promise != null
                 && promise.evictionsBefore != evictionsIn(key.slot())
                 && cell.version().isSynthetic();
+        // A proposer that saw the value before its expiry may still extend the TTL.
+        boolean mayBeExtended = promise != null
+                && Cell.expiresBetween(cell, promise.firstBallotMillis - clock.maxSkewMillis(), clock.wallMillis());
         if (cell.isUnsettled()
                 || isEvictedSince
+                || mayBeExtended
                 || (unsettled != null && !cell.version().isAfter(unsettled))) {
             return SettledState.UNSETTLED;
         }

@@ -50,33 +50,34 @@ final class ProposalHistory {
     private static final int FLAGS = 3;
     private static final int VERSION = 4;
     private static final int BASIS = 7;
-    
-/** The id of a proposal's only operation, if its result is empty, as that of a put is. */
-private static final int ONLY_ID = 10;
 
-private static final int FIELDS = 13;
+    /** The id of a proposal's only operation, if its result is empty, as that of a put is. */
+    private static final int ONLY_ID = 10;
+
+    private static final int FIELDS = 13;
 
     private static final long IS_ACCEPTED = 1;
-    private static final long HAS_BASIS = 2; private static final long HAS_ONLY_ID = 4;
+    private static final long HAS_BASIS = 2;
+    private static final long HAS_ONLY_ID = 4;
 
     private long[] records = new long[MIN_CAPACITY * FIELDS];
     private List<List<AppliedOperation>> operations = new ArrayList<>(Collections.nCopies(MIN_CAPACITY, List.of()));
     /**
- * Two entries for each hash bucket: the number of its latest proposal, and its highest timestamp. Adding a new version
- * thus reads no old record. There are as many buckets as records.
- */
-private long[] buckets = new long[2 * MIN_CAPACITY];
+     * Two entries for each hash bucket: the number of its latest proposal, and its highest timestamp. Adding a new version
+     * thus reads no old record. There are as many buckets as records.
+     */
+    private long[] buckets = new long[2 * MIN_CAPACITY];
 
-private int capacity = MIN_CAPACITY;
-private long oldest = NONE + 1;
+    private int capacity = MIN_CAPACITY;
+    private long oldest = NONE + 1;
     private long next = oldest;
     private long bytes;
 
     /** The value of {@link #next} at the latest conflict. */
     private long lastConflict = NONE;
 
-/** The number of the latest proposal with operation ids. */
-private long lastWithIds = NONE;
+    /** The number of the latest proposal with operation ids. */
+    private long lastWithIds = NONE;
 
     /** Records that coordinators compete for a key, so that some of the retained proposals may be in doubt. */
     void recordConflict() {
@@ -140,9 +141,12 @@ private long lastWithIds = NONE;
     }
 
     /** Returns the latest proposal of a bucket, unless all its timestamps are below this one. */
-private long head(long hash, long timestamp) { int bucket = 2 * index(hash); return buckets[bucket + 1] >= timestamp ? buckets[bucket] : NONE; }
+    private long head(long hash, long timestamp) {
+        int bucket = 2 * index(hash);
+        return buckets[bucket + 1] >= timestamp ? buckets[bucket] : NONE;
+    }
 
-/** Returns whether the chain that starts at a proposal may contain this timestamp or a higher one. */
+    /** Returns whether the chain that starts at a proposal may contain this timestamp or a higher one. */
     private boolean reaches(long number, long timestamp) {
         return number >= oldest && field(number, MAX_TIMESTAMP) >= timestamp;
     }
@@ -166,14 +170,20 @@ private long head(long hash, long timestamp) { int bucket = 2 * index(hash); ret
         return next++;
     }
 
-private void chain(long number) { int at = index(number) * FIELDS; int bucket = 2 * index(records[at + KEY_HASH]);
-records[at + PREVIOUS] = buckets[bucket]; records[at + MAX_TIMESTAMP] = Math.max(buckets[bucket + 1], records[at + VERSION]);
-buckets[bucket] = number; buckets[bucket + 1] = records[at + MAX_TIMESTAMP]; }
+    private void chain(long number) {
+        int at = index(number) * FIELDS;
+        int bucket = 2 * index(records[at + KEY_HASH]);
+        records[at + PREVIOUS] = buckets[bucket];
+        records[at + MAX_TIMESTAMP] = Math.max(buckets[bucket + 1], records[at + VERSION]);
+        buckets[bucket] = number;
+        buckets[bucket + 1] = records[at + MAX_TIMESTAMP];
+    }
 
     private void grow() {
         long[] oldRecords = records;
         List<List<AppliedOperation>> oldOperations = operations;
-        capacity *= 2; buckets = new long[2 * capacity];
+        capacity *= 2;
+        buckets = new long[2 * capacity];
         records = new long[capacity * FIELDS];
         operations = new ArrayList<>(Collections.nCopies(capacity, List.of()));
         for (long number = oldest; number < next; number++) {
@@ -189,14 +199,21 @@ buckets[bucket] = number; buckets[bucket + 1] = records[at + MAX_TIMESTAMP]; }
     }
 
     private void recordOperations(long number, List<AppliedOperation> applied) {
-if (applied.isEmpty()) { return; }
-lastWithIds = Math.max(lastWithIds, number);
-AppliedOperation first = applied.getFirst();
-if (applied.size() == 1 && first.hasFullResult() && first.value() == null) {
-int at = index(number) * FIELDS; records[at + FLAGS] |= HAS_ONLY_ID; write(at + ONLY_ID, first.name());
-} else { setOperations(number, applied); } }
+        if (applied.isEmpty()) {
+            return;
+        }
+        lastWithIds = Math.max(lastWithIds, number);
+        AppliedOperation first = applied.getFirst();
+        if (applied.size() == 1 && first.hasFullResult() && first.value() == null) {
+            int at = index(number) * FIELDS;
+            records[at + FLAGS] |= HAS_ONLY_ID;
+            write(at + ONLY_ID, first.name());
+        } else {
+            setOperations(number, applied);
+        }
+    }
 
-private void setOperations(long number, List<AppliedOperation> applied) {
+    private void setOperations(long number, List<AppliedOperation> applied) {
         if (bytes > 0 || !applied.isEmpty()) {
             bytes += weightBytes(applied) - weightBytes(operations.set(index(number), applied));
         }
@@ -212,8 +229,10 @@ private void setOperations(long number, List<AppliedOperation> applied) {
 
     private ProposalRecord link(long number) {
         Version basis = (field(number, FLAGS) & HAS_BASIS) == 0 ? null : version(number, BASIS);
-        List<AppliedOperation> applied = (field(number, FLAGS) & HAS_ONLY_ID) == 0 ? operations.get(index(number)) : List.of(new AppliedOperation(version(number, ONLY_ID), true, null));
-return new ProposalRecord(version(number, VERSION), basis, applied);
+        List<AppliedOperation> applied = (field(number, FLAGS) & HAS_ONLY_ID) == 0
+                ? operations.get(index(number))
+                : List.of(new AppliedOperation(version(number, ONLY_ID), true, null));
+        return new ProposalRecord(version(number, VERSION), basis, applied);
     }
 
     private Version version(long number, int field) {

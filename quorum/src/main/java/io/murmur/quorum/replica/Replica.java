@@ -579,8 +579,11 @@ public final class Replica {
             // If the proposed cell is already stored, some replica has found the condition to be met.
             return Cell.compare(held, accept.cell()) == 0 ? null : held.version();
         }
+        Version ballot = accept.cell().version();
+        // A read may have reported the expiry of the value that the proposal extends.
+        boolean hasExpired = !accept.isBlind() && Cell.expiresBetween(held, ballot.wallMillis(), clock.wallMillis());
         // A ballot that overtook the proposal during the read may write nothing. The low version requests a hint.
-        return acceptor.preemptingBallot(accept.key(), accept.cell().version()) == null ? null : Version.ZERO;
+        return hasExpired || acceptor.preemptingBallot(accept.key(), ballot) != null ? Version.ZERO : null;
     }
 
     /**

@@ -58,9 +58,7 @@ final class TransferPhase {
         for (KeyState key : transaction.keys().values()) {
             Cell change = changes.get(key.key());
             Cell found = key.found();
-            if (change == null
-                    && found != null
-                    && context.limits().expiredWithinClockSkew(found, context.wallMillis())) {
+            if (change == null && context.limits().expiredWithinClockSkew(found, context.wallMillis())) {
                 // A recipient whose clock lags would keep a value that the functions have seen as expired.
                 return null;
             }

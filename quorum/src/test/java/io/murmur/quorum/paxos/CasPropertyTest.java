@@ -86,10 +86,6 @@ class CasPropertyTest {
         assertThat(unknown).isPositive();
     }
 
-    /**
-     * Runs without crashes: a restarted replica forgets which cells are unsettled, and only SERIAL reads allow for
-     * that.
-     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void linearizableWithQuorumReads(boolean hasPlainWrites) {
@@ -99,7 +95,7 @@ class CasPropertyTest {
             RegisterWorkload register = new RegisterWorkload(seed, seed % 3 * 0.1, seed % 4 * 0.2);
             register.isBursty = true;
             register.hasPlainWrites = hasPlainWrites;
-            run(seed, register, false);
+            run(seed, register, seed % 2 == 0);
             shared += register.sum(QuorumCounter.REPAIRS_SHARED);
             repairs += register.sum(QuorumCounter.REPAIRS);
         }

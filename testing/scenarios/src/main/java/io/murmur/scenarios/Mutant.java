@@ -1176,7 +1176,7 @@ enum Mutant {
     /** A multi-key read always returns the results of its first round. */
     TRUST_FIRST_ROUND(Scenario.TRANSACTIONS) {
         @Override
-        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
+        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch) {
             return SnapshotRead.Next.RETURN;
         }
     },
@@ -1184,8 +1184,8 @@ enum Mutant {
     /** A multi-key read returns the results of its second round although they differ from the first. */
     TRUST_SECOND_ROUND("SnapshotReadTest#usesTransactionIfKeysChangeInBothRounds") {
         @Override
-        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
-            SnapshotRead.Next next = read.endRound(epoch, wallMillis);
+        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch) {
+            SnapshotRead.Next next = read.endRound(epoch);
             return next == SnapshotRead.Next.USE_TRANSACTION ? SnapshotRead.Next.RETURN : next;
         }
     },
@@ -1193,16 +1193,26 @@ enum Mutant {
     /** A multi-key read ignores that one of its values has expired while it read the others. */
     IGNORE_EXPIRY_DURING_READ("SnapshotReadTest#keysExpireTogether") {
         @Override
-        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
-            return read.endRound(epoch, 0);
+        long mutateSnapshotMillis(long wallMillis) {
+            return Cell.NEVER;
+        }
+    },
+
+    /** A read at QUORUM reports an expiry by its coordinator's clock alone, as a read of two replicas does. */
+    REPORT_UNCONFIRMED_EXPIRY("ExpiryRulesTest#expiredValueDoesNotReturnOnSlowerNode") {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return request instanceof ClientRequest.Get get
+                    ? new ClientRequest.Get(get.id(), get.epoch(), get.deadlineNanos(), get.key(), Consistency.TWO)
+                    : request;
         }
     },
 
     /** A multi-key read relies on the replicas of a ring that is newer than the read. */
     IGNORE_RING_CHANGE_DURING_READ("SnapshotReadTest#readsAgainAfterRingChange") {
         @Override
-        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
-            return read.endRound(startEpoch, wallMillis);
+        SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch) {
+            return read.endRound(startEpoch);
         }
     },
 
@@ -3600,8 +3610,13 @@ enum Mutant {
     }
 
     /** Ends a round of a multi-key read. */
-    SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch, long wallMillis) {
-        return read.endRound(epoch, wallMillis);
+    SnapshotRead.Next endRound(SnapshotRead read, long startEpoch, long epoch) {
+        return read.endRound(epoch);
+    }
+
+    /** Returns the time at which a multi-key read counts as started. */
+    long mutateSnapshotMillis(long wallMillis) {
+        return wallMillis;
     }
 
     /** Returns the observer through which a replica records when its keys change. */

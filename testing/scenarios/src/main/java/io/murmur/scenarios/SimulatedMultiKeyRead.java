@@ -41,7 +41,10 @@ final class SimulatedMultiKeyRead {
         this.keys = keys;
         this.timeout = timeout;
         this.callback = callback;
-        this.snapshot = engine.startSnapshotRead(keys.size(), Requester.UNKNOWN);
+        this.snapshot = engine.startSnapshotRead(
+                keys.size(),
+                Requester.UNKNOWN,
+                this.mutant.mutateSnapshotMillis(engine.clock().wallMillis()));
         this.startEpoch = epoch();
         this.found = new Cell[keys.size()];
     }
@@ -68,7 +71,7 @@ final class SimulatedMultiKeyRead {
     }
 
     SnapshotRead.Next endRound() {
-        return mutant.endRound(snapshot, startEpoch, epoch(), engine.clock().wallMillis());
+        return mutant.endRound(snapshot, startEpoch, epoch());
     }
 
     /** Reads the keys from {@code from} to {@code to} (exclusive) in one request. A failure ends the whole read. */

@@ -191,6 +191,24 @@ class SnapshotReadTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"NONE, 1", "IGNORE_EXPIRY_DURING_READ, 0"})
+    void expiryIsNotSeenBeforeEarlierWrite(Mutant mutant, int expected) {
+        TransactionCluster cluster = new TransactionCluster(mutant);
+        cluster.change(
+                        SECOND,
+                        B,
+                        new RegisterAction.Write("1", PROBES.plus(LEASE).toMillis(), false))
+                .result();
+        cluster.world.run(PROBES);
+
+        SlowRead read = new SlowRead(cluster, mutant, FIRST);
+        cluster.incrementOne(SECOND, A).result();
+        cluster.world.run(PROBES);
+
+        assertThat(read.finish()).containsExactly(expected, 0);
+    }
+
+    @ParameterizedTest
     @CsvSource({"NONE, READ_AGAIN", "IGNORE_RING_CHANGE_DURING_READ, RETURN"})
     void readsAgainAfterRingChange(Mutant mutant, SnapshotRead.Next expected) {
         TransactionCluster cluster = quietCluster(mutant, 3);

@@ -441,7 +441,7 @@ final class TransactionCluster {
         world.runInProcess(node, process -> {
             long now = ((MurmurProcess) process).monotonicNanos();
             ClientRequest get = new ClientRequest.Get(0, 0, now + TIMEOUT.toNanos(), key, Consistency.QUORUM);
-            engine(node).call(get, now, Runnable::run, reply -> {
+            ((MurmurProcess) process).call(get, Requester.UNKNOWN, reply -> {
                 ClientReply.Result result = ((ClientReply.One) reply).result();
                 pending.end(
                         result instanceof ClientReply.Value value

@@ -64,7 +64,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
      */
     static AtomicMix all() {
         return new AtomicMix(
-                Stream.of(Kind.values()).filter(kind -> kind != Kind.APPEND).toList(), 0.25, 0.4, 0);
+                Stream.of(Kind.values()).filter(kind -> kind != Kind.APPEND).toList(), 0.25, 0.4, 0.2);
     }
 
     /** Generates unique values for one client. */
@@ -123,7 +123,9 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
     }
 
     private long timeToLiveMillis(RandomGenerator random) {
-        return random.nextDouble() < expiring ? random.nextLong(200, 5_000) : RegisterAction.FOREVER;
+        return random.nextDouble() < expiring
+                ? random.nextLong(1, random.nextBoolean() ? 200 : 5_000)
+                : RegisterAction.FOREVER;
     }
 
     @Override

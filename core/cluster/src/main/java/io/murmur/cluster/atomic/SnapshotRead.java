@@ -39,11 +39,11 @@ public final class SnapshotRead implements Requester {
 
     private final Requester client;
     private final long startNanos;
+    private final long startMillis;
     private final Map<NodeId, Uptime> uptimes;
     private final long epoch;
     private final Digest[] results;
 
-    private long firstExpiryMillis = Cell.NEVER;
     private boolean isSecondRound;
     private boolean hasDifference;
     private volatile boolean hasUnprovenResult;
@@ -52,13 +52,16 @@ public final class SnapshotRead implements Requester {
      * Starts a read. No key may be read before this call.
      *
      * @param startNanos this node's current uptime
+     * @param startMillis the current cluster time, in milliseconds since the Unix epoch
      * @param uptimes the latest uptime received from each peer; must not change
      * @param epoch the epoch of this node's current ring
      */
-    public SnapshotRead(int keys, Requester client, long startNanos, Map<NodeId, Uptime> uptimes, long epoch) {
+    public SnapshotRead(
+            int keys, Requester client, long startNanos, long startMillis, Map<NodeId, Uptime> uptimes, long epoch) {
         this.results = new Digest[keys];
         this.client = client;
         this.startNanos = startNanos;
+        this.startMillis = startMillis;
         this.uptimes = uptimes;
         this.epoch = epoch;
     }
@@ -81,6 +84,11 @@ public final class SnapshotRead implements Requester {
         return changedNanos < startNanos;
     }
 
+    /** Returns whether a value has expired during this read, so that its absence was not current at the start. */
+    public boolean hasExpiredSinceStart(@Nullable Cell cell, long wallMillis) {
+        return Cell.expiresBetween(cell, startMillis, wallMillis);
+    }
+
     /** Records that a result may not have been current when this read started. */
     public void onUnprovenResult() {
         hasUnprovenResult = true;
@@ -94,22 +102,16 @@ public final class SnapshotRead implements Requester {
                 cell == null ? 0 : Digest.of(cell).checksum());
         hasDifference |= isSecondRound && !digest.equals(results[index]);
         results[index] = digest;
-        if (cell != null) {
-            firstExpiryMillis = Math.min(firstExpiryMillis, cell.expiresAtMillis());
-        }
     }
 
-    /** Ends a round in which every key has been read, given the current ring epoch and cluster time. */
-    public Next endRound(long currentEpoch, long wallMillis) {
+    /** Ends a round in which every key has been read, given the current ring epoch. */
+    public Next endRound(long currentEpoch) {
         if (isSecondRound) {
             return hasDifference ? Next.USE_TRANSACTION : Next.RETURN;
         }
         isSecondRound = true;
-        // The replicas of a later ring need not have been a majority at the start. If a returned value has expired,
-        // another key with the same expiry time may have been read as absent.
-        return hasUnprovenResult || currentEpoch != epoch || firstExpiryMillis <= wallMillis
-                ? Next.READ_AGAIN
-                : Next.RETURN;
+        // The replicas of a later ring need not have been a majority at the start.
+        return hasUnprovenResult || currentEpoch != epoch ? Next.READ_AGAIN : Next.RETURN;
     }
 
     @Override

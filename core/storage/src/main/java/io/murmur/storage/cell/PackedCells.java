@@ -280,9 +280,11 @@ public final class PackedCells {
     }
 
     /** Returns the version of a record's cell, without copying its value. */
-public Version version(Object record) { return record instanceof byte[] packed ? version(packed, 0) : ((Unpacked) record).cell.version(); }
+    public Version version(Object record) {
+        return record instanceof byte[] packed ? version(packed, 0) : ((Unpacked) record).cell.version();
+    }
 
-private Version version(byte[] packed, int at) {
+    private Version version(byte[] packed, int at) {
         return new Version((long) LONG.get(packed, at), nodes.name((short) SHORT.get(packed, at + NODE_AT)));
     }
 

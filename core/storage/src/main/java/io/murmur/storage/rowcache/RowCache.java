@@ -1,9 +1,9 @@
 package io.murmur.storage.rowcache;
 
-import io.murmur.model.Version;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -111,9 +111,12 @@ public final class RowCache {
     }
 
     /** Returns the version of a key's cell without counting a use, or null if it is not cached. */
-public @Nullable Version version(Key key) { int row = index.find(key); return row == Slabs.NONE ? null : records.version(rows.record(row)); }
+    public @Nullable Version version(Key key) {
+        int row = index.find(key);
+        return row == Slabs.NONE ? null : records.version(rows.record(row));
+    }
 
-/** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */
+    /** Caches a cell. The key's previous cell is removed even if the new one is too large to cache. */
     public void put(Key key, Cell cell) {
         int previous = index.find(key);
         int hash = key.hashCode();

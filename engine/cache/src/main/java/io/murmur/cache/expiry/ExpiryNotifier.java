@@ -10,6 +10,7 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.QuorumShard;
@@ -87,7 +88,13 @@ public final class ExpiryNotifier implements CellObserver {
      *
      * @param isTakeover whether another replica was responsible for the first check
      */
-    private record Check(long atMillis, Key key, boolean isTakeover) {}
+    private record Check(long atMillis, Key key, Version lastChange, boolean isTakeover) {
+
+        /** Returns whether a cell is the tombstone with which a read has replaced the expired value. */
+        boolean isConfirmedBy(@Nullable Cell cell) {
+            return cell instanceof Cell.Tombstone && cell.lastChange().equals(lastChange);
+        }
+    }
 
     /**
      * Creates a notifier, which is idle until {@link #cachesChanged} is called.
@@ -158,14 +165,15 @@ public final class ExpiryNotifier implements CellObserver {
      * @param handledUntilMillis expiries up to this time have already been handled
      */
     private void schedule(Key key, Cell cell, long handledUntilMillis, long nowMillis) {
-        Check previous = checksByKey.remove(key);
-        if (previous != null) {
+        Check previous = checksByKey.get(key);
+        if (previous != null && !previous.isConfirmedBy(cell)) {
+            checksByKey.remove(key);
             checks.remove(previous);
         }
         if (cell instanceof Cell.Live live
                 && live.expiresAtMillis() > handledUntilMillis
                 && live.expiresAtMillis() <= nowMillis + HORIZON.toMillis()) {
-            add(new Check(live.expiresAtMillis(), key, false));
+            add(new Check(live.expiresAtMillis(), key, live.lastChange(), false));
         }
     }
 
@@ -257,20 +265,24 @@ public final class ExpiryNotifier implements CellObserver {
         if (isFirst) {
             environment.storage().read(due.key(), outcome -> {
                 // A value that was cleared or evicted in the meantime did not expire.
-                if (outcome instanceof Storage.ReadOutcome.Found found && found.cell() instanceof Cell.Live) {
-                    confirmExpiry(due);
+                if (outcome instanceof Storage.ReadOutcome.Found found
+                        && (found.cell() instanceof Cell.Live || due.isConfirmedBy(found.cell()))) {
+                    confirmExpiry(due, plan);
                 }
             });
         } else if (plan.self() >= 0 && !due.isTakeover()) {
-            add(new Check(due.atMillis() + TAKE_OVER_AFTER.toMillis(), due.key(), true));
+            add(new Check(due.atMillis() + TAKE_OVER_AFTER.toMillis(), due.key(), due.lastChange(), true));
         }
     }
 
-    private void confirmExpiry(Check due) {
+    private void confirmExpiry(Check due, ReplicaPlan plan) {
+        // A read at QUORUM would write a tombstone for each value.
+        Consistency majority =
+                new Consistency.Count(plan.rule(Consistency.QUORUM).requiredInCurrentList());
         readsInFlight++;
         long now = environment.clock().monotonicNanos();
         long deadlineNanos = now + settings.readTimeout().toNanos();
-        quorum.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), Consistency.QUORUM), reply -> {
+        quorum.coordinate(new ClientRequest.Get(0, 0, deadlineNanos, due.key(), majority), reply -> {
             readsInFlight--;
             ClientReply.Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Value value) {
@@ -280,7 +292,11 @@ public final class ExpiryNotifier implements CellObserver {
                     notifyListener(due.key());
                 }
             } else if (watchedCaches.contains(due.key().cache()) && !checksByKey.containsKey(due.key())) {
-                add(new Check(environment.clock().wallMillis() + RETRY_DELAY.toMillis(), due.key(), due.isTakeover()));
+                add(new Check(
+                        environment.clock().wallMillis() + RETRY_DELAY.toMillis(),
+                        due.key(),
+                        due.lastChange(),
+                        due.isTakeover()));
             }
         });
     }

@@ -138,6 +138,21 @@ class ExpiryNotifierTest {
     }
 
     @Test
+    void reportsExpiryAfterReadHasReplacedTheValue() {
+        Key key = keyOwned(0);
+        Cell.Live value = expiringIn(ONE_SECOND);
+        store(key, value);
+        bench.advance(Duration.ofMillis(900));
+        Cell tombstone = new Cell.Tombstone(value.version().later(1000), value.version());
+        store(key, tombstone);
+
+        bench.advance(Duration.ofMillis(200));
+        replyFromAll(tombstone);
+
+        assertThat(notified).containsExactly(key);
+    }
+
+    @Test
     void ignoresClearedValue() {
         Key key = keyOwned(0);
         store(key, expiringIn(ONE_SECOND));

@@ -42,7 +42,7 @@ public interface DataBackend {
             Consumer<ClientReply> callback);
 
     /** Starts an atomic read of a number of keys. The result is the requester to pass to {@link #call}. */
-    SnapshotRead startSnapshotRead(int keys, Requester client);
+    SnapshotRead startSnapshotRead(int keys, Requester client, long wallMillis);
 
     /** Hints that these keys are about to be read, so that they can be loaded into the CPU's caches. */
     void prefetch(List<Key> keys);

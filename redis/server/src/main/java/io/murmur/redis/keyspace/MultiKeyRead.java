@@ -73,7 +73,7 @@ final class MultiKeyRead {
         } else if (level == null || keys.size() > TransactionFunction.MAX_KEYS) {
             readEach(null, true, this::complete);
         } else {
-            readRound(data.startSnapshotRead(keys.size(), call), level, true);
+            readRound(data.startSnapshotRead(keys.size(), call, keyspace.wallMillis()), level, true);
         }
     }
 
@@ -84,7 +84,7 @@ final class MultiKeyRead {
                 complete();
                 return;
             }
-            switch (snapshot.endRound(data.ring().epoch(), keyspace.wallMillis())) {
+            switch (snapshot.endRound(data.ring().epoch())) {
                 case RETURN -> complete();
                 case READ_AGAIN -> readRound(snapshot, level, false);
                 case USE_TRANSACTION -> readInTransaction(level, this::complete);
