@@ -52,7 +52,6 @@ class AtomicProcessesTest {
 
     private static final int NODES = 3;
     private static final int CLIENTS_PER_NODE = 2;
-
     private static final int OPERATIONS_BETWEEN_FAULTS = 400;
     private static final int OPERATIONS_DURING_FAULT = 200;
 
@@ -68,7 +67,6 @@ class AtomicProcessesTest {
     private final Map<String, ConcurrentLinkedQueue<RegisterOperation>> history = new ConcurrentHashMap<>();
     private final AtomicInteger operations = new AtomicInteger();
     private final AtomicInteger done = new AtomicInteger();
-
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
     @Test
@@ -110,7 +108,6 @@ class AtomicProcessesTest {
         }
 
         assertThat(done.get()).as("operations done").isGreaterThan(faults * OPERATIONS_BETWEEN_FAULTS);
-
         LinearizabilityCheck check = new LinearizabilityCheck(Duration.ZERO);
         history.forEach(
                 (key, all) -> assertThat(check.check(List.copyOf(all))).as(key).isEqualTo(new Verdict.Linearizable()));

@@ -43,8 +43,6 @@ class CpuLimitTest {
     private final List<CpuLimit> limits = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger increments = new AtomicInteger();
-    private final AtomicInteger stopsStarted = new AtomicInteger();
-    private final AtomicInteger stopsEnded = new AtomicInteger();
     private volatile int restartingNode = NO_NODE;
     private volatile boolean isDone;
 
@@ -58,9 +56,6 @@ class CpuLimitTest {
     /**
      * The nodes have no JVM archive, so loading and compiling the code of their first commands takes up to two seconds of
      * CPU time. At this limit, that is as long as the default timeouts.
-     *
-     * <p>The guarantees allow one error, which is accepted only while a node stops: an atomic command that races with
-     * {@code SET} needs all replicas to determine its outcome.
      */
     @Test
     void answersAtATenthOfACoreDuringRestartsAndPauses() throws Exception {
@@ -72,10 +67,8 @@ class CpuLimitTest {
             for (int node = 0; node < NODES; node++) {
                 Await.elapse(Duration.ofSeconds(20));
                 restartingNode = node;
-                stopsStarted.incrementAndGet();
                 cluster.process(node).toHandle().destroy();
                 cluster.process(node).waitFor();
-                stopsEnded.incrementAndGet();
                 cluster.start(node);
                 cluster.awaitReady(node);
                 limits.get(node).add(cluster.process(node));
@@ -182,20 +175,11 @@ class CpuLimitTest {
         };
     }
 
-    /** Returns whether a reply reports that a plain write has hidden the outcome of an atomic command. */
-    private static boolean isUndecidedRaceWithSet(String line, String reply) {
-        return line.matches("(DEL|INCR) key\\d+") && reply.contains("could not determine whether the operation took");
-    }
-
     private void exchange(RespClient client, List<List<String>> commands) throws IOException {
         List<String> lines = commands.stream().flatMap(List::stream).toList();
-        int earlierStops = stopsEnded.get();
         client.sendRaw((String.join("\r\n", lines) + "\r\n").getBytes(US_ASCII));
         for (String line : lines) {
-            String reply = client.receive();
-            if (stopsStarted.get() == earlierStops || !isUndecidedRaceWithSet(line, reply)) {
-                assertThat(reply).as(line).doesNotContain("(error)");
-            }
+            assertThat(client.receive()).as(line).doesNotContain("(error)");
             increments.addAndGet(line.equals("INCR counter") ? 1 : 0);
         }
     }
