@@ -7,6 +7,7 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
+import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -133,18 +134,19 @@ final class AtomicCalls {
         }
     }
 
-    /** Returns a transaction that runs an action without a TTL. It reads a second key, so it has to take locks. */
-    static TransactionFunction<Optional<String>> transaction(Key key, RegisterAction action) {
+    /** Returns a transaction that runs an action. It reads a second key, so it has to take locks. */
+    static TransactionFunction<Optional<String>> transaction(Key key, RegisterAction action, Clock clock) {
         return view -> {
             view.get(Key.of(key.cache(), "unchanged"));
-            RegisterEffect effect = action.apply(view.get(key) instanceof Cell.Live live ? text(live) : null);
-            switch (effect) {
-                case RegisterEffect.Keep ignored -> {}
-                case RegisterEffect.Remove ignored -> view.put(key, new Cell.Tombstone(Version.ZERO));
-                case RegisterEffect.Put put ->
-                    view.put(key, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(bytes(put.value()))));
+            UpdateFunction.Update<Optional<String>> update = new ActionFunction(action)
+                    .apply(view.get(key) instanceof Cell.Live live ? live : null, clock.wallMillis());
+            switch (update) {
+                case UpdateFunction.Update.Keep<?> ignored -> {}
+                case UpdateFunction.Update.Remove<?> ignored -> view.put(key, new Cell.Tombstone(Version.ZERO));
+                case UpdateFunction.Update.Put<?> put ->
+                    view.put(key, new Cell.Live(Version.ZERO, put.expiresAtMillis(), put.value()));
             }
-            return CompletableFuture.completedFuture(Optional.ofNullable(effect.returnValue()));
+            return CompletableFuture.completedFuture(update.result());
         };
     }
 

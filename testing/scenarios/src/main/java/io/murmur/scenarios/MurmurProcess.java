@@ -703,7 +703,7 @@ final class MurmurProcess implements SimulatedProcess {
         transact(
                 List.of(key),
                 timeout,
-                AtomicCalls.transaction(key, action),
+                AtomicCalls.transaction(key, action, engine.clock()),
                 outcome -> callback.accept(AtomicCalls.result(outcome)));
     }
 

@@ -4,6 +4,7 @@ import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -127,9 +128,9 @@ final class OrderCheck {
     private static boolean isCachedCopy(Operation later, Operation earlier) {
         return (later.client().equals(CachingClients.NAME) || later.client().equals(SimulatedNearCache.NAME))
                 && later.result() instanceof Operation.Read cached
-                && earlier.result() instanceof Operation.Read read
-                && cached.value() != null
-                && cached.value().equals(read.value());
+                && Objects.equals(
+                        cached.value(),
+                        earlier.result() instanceof Operation.Read read ? read.value() : earlier.valueToPut());
     }
 
     private static boolean hasLowerVersion(Operation later, Operation earlier) {
