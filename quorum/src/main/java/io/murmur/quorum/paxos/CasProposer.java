@@ -1,6 +1,5 @@
 package io.murmur.quorum.paxos;
 
-import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
@@ -9,7 +8,6 @@ import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
-import io.murmur.model.Digest;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -121,13 +119,6 @@ final class CasProposer implements PendingOperation {
 
     private static final State IDLE = new Paused(WaitCause.QUEUE, null);
 
-    /** The ways to run a batch, in the order in which they are tried. */
-    private enum Route {
-        FAST_PATH,
-        FAST_PATH_AFTER_LOAD,
-        BOTH_PHASES
-    }
-
     /**
      * The state that all proposers of one shard share.
      *
@@ -152,10 +143,10 @@ final class CasProposer implements PendingOperation {
     private final InDoubtProposals doubts = new InDoubtProposals();
     private final BatchDelay delay;
     private final CasTimer timer;
+    private final FastPath fastPath;
     private TraceRecorder trace;
     private ReplicaPlan plan;
     private State state = IDLE;
-    private Route route = Route.FAST_PATH;
     private long id = NO_REQUEST_ID;
     private Version ballot = Version.ZERO;
     private long deadlineNanos;
@@ -175,6 +166,7 @@ final class CasProposer implements PendingOperation {
         this.queue = new CasQueue(context);
         this.delay = new BatchDelay(key, shared.failedDelays());
         this.timer = new CasTimer(context, shared.fairness(), key);
+        this.fastPath = new FastPath(context, key, queue);
         this.plan = plan;
         this.trace = first.trace();
         queue.add(first, false);
@@ -298,18 +290,18 @@ final class CasProposer implements PendingOperation {
         queue.onRoundStart();
         PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
         boolean maySkipPrepare = doubts.isEmpty() && !queue.hasPossibleRetry();
-        if (maySkipPrepare && prepared != null && tryPreparedBallot(prepared)) {
+        Proposal proposal = maySkipPrepare && prepared != null ? fastPath.propose(prepared) : null;
+        if (proposal != null) {
+            accept(proposal);
             return;
         }
         boolean isFollowUp = prepared != null && prepared.isBusy();
-        if (maySkipPrepare && !isContended && tryFastPath(isFollowUp)) {
-            if (prepared != null && state instanceof Confirming) {
-                // A confirmation sends no ballot, so the next change can still use the prepared one.
-                shared.preparedBallots().put(key, prepared);
-            }
-            return;
+        switch (maySkipPrepare && !isContended ? fastPath.next(plan, level, isFollowUp) : new FastPath.Prepare()) {
+            case FastPath.Accept step -> acceptInBatchOrAlone(step.proposal());
+            case FastPath.Confirm step -> confirm(step.batch(), prepared);
+            case FastPath.Load ignored -> loadLocalCell();
+            case FastPath.Prepare ignored -> prepare(priority, isFollowUp || isStoringLastResult());
         }
-        prepare(priority, isFollowUp || isStoringLastResult());
     }
 
     private boolean isStoringLastResult() {
@@ -346,69 +338,10 @@ final class CasProposer implements PendingOperation {
         return true;
     }
 
-    /** Tries to skip the prepare phase by using a ballot that a majority has already promised. */
-    private boolean tryPreparedBallot(PreparedBallot prepared) {
-        Version next = prepared.next();
-        CasBatch batch = next != null && queue.canUse(next) ? applySpeculatively(prepared.cell(), next) : null;
-        if (batch == null || !batch.isChanged()) {
-            return false;
-        }
-        accept(batch.propose(version -> null, null, prepared.isBusy()));
-        return true;
-    }
-
-    /**
-     * Applies the queued operations to a cell that may be stale. Returns null if it may already include one of them.
-     */
-    private @Nullable CasBatch applySpeculatively(@Nullable Cell current, Version nextBallot) {
-        if ((current != null && !nextBallot.isAfter(current.version()))
-                || !context.replica().includesNone(key, current, queue.ids())) {
-            return null;
-        }
-        ballot = nextBallot;
-        CasBatch batch = new CasBatch(context, queue, current, ballot);
-        batch.applySpeculatively();
-        return batch;
-    }
-
     // ---- fast path
-
-    /**
-     * Tries to apply the queued operations to the local replica's cell, and to validate the result in one round trip.
-     */
-    private boolean tryFastPath(boolean isFollowUp) {
-        if (route == Route.BOTH_PHASES || !FastPath.isPossible(plan, level)) {
-            return false;
-        }
-        boolean isBlind = queue.hasOnlyWrites() && plan.ring().version() >= ClusterVersion.V6;
-        ReadOutcome.Found local = isBlind
-                ? FastPath.basisOfWrite(context, key)
-                : context.replica().readFromMemory(key, true);
-        if (local == null && isBlind && route == Route.FAST_PATH) {
-            loadLocalCell();
-            return true;
-        }
-        route = Route.BOTH_PHASES;
-        if (local == null) {
-            return false;
-        }
-        Version next = context.hybridClock().stamp();
-        if (!isBlind && Cell.expiresBetween(local.cell(), context.wallMillis(), next.wallMillis())) {
-            // Peers would conclude from the ballot that the operations have seen the value as expired.
-            return false;
-        }
-        CasBatch batch = applySpeculatively(local.cell(), next);
-        if (batch == null || batch.isEmpty() || batch.hasUnrecordedIds()) {
-            return false;
-        }
-        return batch.isChanged()
-                ? tryConditionalAccept(batch, isFollowUp || queue.size() > 1)
-                : !isBlind && tryConfirm(batch);
-    }
 
     /** Waits briefly for the local replica's disk, which is faster than a round trip with the old values. */
     private void loadLocalCell() {
-        route = Route.FAST_PATH_AFTER_LOAD;
         Paused loading = new Paused(WaitCause.DISK, null);
         await(loading);
         timer.after(timer.shortTimeoutNanos(deadlineNanos), this::start);
@@ -419,15 +352,8 @@ final class CasProposer implements PendingOperation {
         });
     }
 
-    private boolean tryConditionalAccept(CasBatch batch, boolean isFollowUp) {
-        Cell local = batch.current();
-        Digest basis = local == null ? Digest.ABSENT : Digest.of(local);
-        // A sole replica is a majority. With more, a majority already knows the link of any stored cell.
-        Proposal proposal = batch.propose(version -> null, plan.size() == 1 ? null : basis, isFollowUp);
-        if (!context.replica()
-                .tryPromise(key, proposal.ancestry().getFirst(), context.calls().nextId())) {
-            return false;
-        }
+    private void acceptInBatchOrAlone(Proposal proposal) {
+        ballot = proposal.cell().version();
         int bytes = key.bytes().length + proposal.bytes();
         if (queue.size() == 1
                 && plan.ring().version() >= ClusterVersion.V6
@@ -441,24 +367,17 @@ final class CasProposer implements PendingOperation {
         } else {
             accept(proposal);
         }
-        return true;
     }
 
-    /** Confirms a batch that changes nothing in the same way as a SERIAL read, without a promise. */
-    private boolean tryConfirm(CasBatch batch) {
-        Cell local = batch.current();
-        if (plan.size() == 1
-                || batch.hasIds()
-                || batch.hasFence()
-                || !context.replica().isSettled(key, local)
-                || context.limits().expiredWithinClockSkew(local, context.wallMillis())) {
-            return false;
-        }
+    private void confirm(CasBatch batch, @Nullable PreparedBallot unused) {
         CasRound round = newRound();
         if (tryStart(new Confirming(round, batch))) {
-            round.confirm(trace, new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key), local);
+            round.confirm(trace, new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key), batch.current());
+            if (unused != null) {
+                // A confirmation sends no ballot, so the next change can still use the prepared one.
+                shared.preparedBallots().put(key, unused);
+            }
         }
-        return true;
     }
 
     /** The proposal of one operation is in a batch, which counts the replies until one is late or unusual. */
@@ -835,17 +754,7 @@ final class CasProposer implements PendingOperation {
                 && round.canSkipAccept(current)) {
             completeReadOnly(round, batch);
         } else {
-            // A new owner receives cells without their links, even if they are settled.
-            boolean areLinksKnown = current == null || (round.isSettled(current) && !plan.isJoint());
-            accept(batch.propose(
-                    version -> {
-                        PeerReply.ProposalRecord own = doubts.linkOf(version);
-                        return own != null || areLinksKnown
-                                ? own
-                                : round.promised().linkOf(version);
-                    },
-                    null,
-                    preparing.isFollowUp()));
+            accept(batch.propose(doubts.ancestorsToSend(round), null, preparing.isFollowUp()));
         }
     }
 
@@ -875,6 +784,7 @@ final class CasProposer implements PendingOperation {
     // ---- accept phase
 
     private void accept(Proposal proposal) {
+        ballot = proposal.cell().version();
         timer.allowFor(proposal.cell());
         CasRound round = newRound();
         if (!tryStart(new Accepting(round, proposal))) {
@@ -965,7 +875,7 @@ final class CasProposer implements PendingOperation {
      */
     private void complete(List<Applied<?>> all, @Nullable Cell cell, int holders, long roundTripNanos) {
         enter(IDLE);
-        route = Route.FAST_PATH;
+        fastPath.reset();
         recordsSince = null;
         timer.resetConflicts();
         timer.resetRoundTimeout();

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +59,19 @@ final class InDoubtProposals {
         return Lists.transform(proposals, proposal -> proposal.link().version());
     }
 
-    /** Returns the link of the in-doubt proposal with this version, or null. */
-    @Nullable
-    ProposalRecord linkOf(Version version) {
-        int index = versions().indexOf(version);
-        return index < 0 ? null : proposals.get(index).link();
+    /** Returns the lookup for the links that the proposal after this prepare phase must carry; null ends them. */
+    Function<Version, @Nullable ProposalRecord> ancestorsToSend(CasRound round) {
+        Cell current = round.promised().newest();
+        // A new owner receives cells without their links, even if they are settled.
+        boolean areLinksKnown =
+                current == null || (round.isSettled(current) && !round.plan().isJoint());
+        return version -> {
+            int index = versions().indexOf(version);
+            if (index >= 0) {
+                return proposals.get(index).link();
+            }
+            return areLinksKnown ? null : round.promised().linkOf(version);
+        };
     }
 
     /** Returns the in-doubt operations that modify the key. Read-only operations are always safe to apply again. */
