@@ -70,7 +70,7 @@ final class RecentWrites {
     /** The history of a write that meets a newer cell. */
     sealed interface WriteStatus {
         /** The write was acknowledged earlier, or would have been had it arrived when it started. */
-        record Acknowledged(boolean isOvertaken) implements WriteStatus {}
+        record Acknowledged() implements WriteStatus {}
 
         /** An earlier attempt was restamped with this version. */
         record Restamped(Version version) implements WriteStatus {}
@@ -82,8 +82,7 @@ final class RecentWrites {
         record Unknown() implements WriteStatus {}
     }
 
-    private static final WriteStatus ACKNOWLEDGED = new WriteStatus.Acknowledged(false);
-    private static final WriteStatus OVERTAKEN = new WriteStatus.Acknowledged(true);
+    private static final WriteStatus ACKNOWLEDGED = new WriteStatus.Acknowledged();
     private static final WriteStatus SUPERSEDED = new WriteStatus.Superseded();
     private static final WriteStatus UNKNOWN = new WriteStatus.Unknown();
 
@@ -272,7 +271,7 @@ final class RecentWrites {
         if (!origin.version().equals(version)) {
             recordRestamped(new WriteId(key, origin.version()), version);
         }
-        return OVERTAKEN;
+        return ACKNOWLEDGED;
     }
 
     private static void evictOldest(Set<WriteId> ids) {
@@ -388,8 +387,10 @@ final class RecentWrites {
      * earlier attempt was.
      *
      * @param version the write's current version, after any restamp
+     * @param mayBeUnsettled whether an atomic operation may have missed the write, so that only an earlier
+     *     acknowledgement counts
      */
-    WriteStatus statusOf(Key key, Version version, IdempotencyKey origin) {
+    WriteStatus statusOf(Key key, Version version, IdempotencyKey origin, boolean mayBeUnsettled) {
         Version newVersion = origin.isRetry() && !origin.hasClientId() && !restamped.isEmpty()
                 ? restamped.get(new WriteId(key, origin.version()))
                 : null;
@@ -398,7 +399,7 @@ final class RecentWrites {
         }
         WriteId write = new WriteId(key, version);
         if (overtakenRetries.contains(write) || (origin.isRetry() && overtaken.contains(write))) {
-            return OVERTAKEN;
+            return ACKNOWLEDGED;
         }
         long fingerprint = fingerprint(key);
         boolean isOvertaken = false;
@@ -419,7 +420,7 @@ final class RecentWrites {
             }
             if (Long.compareUnsigned(timestamps[at], version.timestamp()) >= 0) {
                 // The last match of this backward search is the write's direct successor, which overwrote it.
-                isOvertaken = (time & (STORED | PLAIN | UNSETTLED)) == (STORED | PLAIN);
+                isOvertaken = !mayBeUnsettled && (time & (STORED | PLAIN | UNSETTLED)) == (STORED | PLAIN);
                 wasBefore |= (time & ~FLAGS) - origin.sinceNanos() <= 0;
                 isKnown &= wasStored;
             } else if (wasStored) {

@@ -761,9 +761,8 @@ public final class Replica {
         if (origin == null) {
             return null;
         }
-        return switch (recentWrites.statusOf(write.key(), write.cell().version(), origin)) {
-            case RecentWrites.WriteStatus.Acknowledged counted ->
-                counted.isOvertaken() && mayBeUnsettled ? null : new PeerReply.WriteReply(write.id(), epoch, null);
+        return switch (recentWrites.statusOf(write.key(), write.cell().version(), origin, mayBeUnsettled)) {
+            case RecentWrites.WriteStatus.Acknowledged ignored -> new PeerReply.WriteReply(write.id(), epoch, null);
             case RecentWrites.WriteStatus.Restamped restamped ->
                 new PeerReply.DuplicateWrite(write.id(), epoch, restamped.version());
             case RecentWrites.WriteStatus.Unknown ignored -> new PeerReply.DuplicateWrite(write.id(), epoch, null);
@@ -780,7 +779,7 @@ public final class Replica {
         if (RangeTombstone.isKey(write.key())) {
             return false;
         }
-        return recentWrites.statusOf(rangeTombstoneOf(write.key()), write.cell().version(), origin)
+        return recentWrites.statusOf(rangeTombstoneOf(write.key()), write.cell().version(), origin, false)
                 instanceof RecentWrites.WriteStatus.Acknowledged;
     }
 

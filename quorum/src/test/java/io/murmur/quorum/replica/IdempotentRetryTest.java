@@ -131,6 +131,13 @@ class IdempotentRetryTest {
         write(cell(overtaken), early);
 
         assertThat(write(cell(overtaken), origin(overtaken, false))).isEqualTo(new WriteReply(lastId, 1, null));
+
+        bench.receive(
+                SECOND,
+                new PeerRequest.Prepare(1, 1, bench.inFiveSeconds(), KEY, write.later(100), null, List.of(), null));
+        assertThat(write(cell(overtaken), origin(overtaken, false)))
+                .as("after a promise")
+                .isEqualTo(new WriteReply(lastId, 1, null));
     }
 
     @Test
@@ -193,12 +200,13 @@ class IdempotentRetryTest {
             writes.recordStored(KEY, version(NOW + i, SECOND), null, true, bench.nanos());
         }
 
-        assertThat(writes.statusOf(KEY, first, origin(first, true)))
-                .isEqualTo(new RecentWrites.WriteStatus.Acknowledged(false));
+        assertThat(writes.statusOf(KEY, first, origin(first, true), false))
+                .isEqualTo(new RecentWrites.WriteStatus.Acknowledged());
         writes.recordStored(KEY, version(NOW + RecentWrites.MAX_CAPACITY, SECOND), null, true, bench.nanos());
 
         assertThat(writes.size()).isEqualTo(RecentWrites.MAX_CAPACITY);
-        assertThat(writes.statusOf(KEY, first, origin(first, true))).isEqualTo(new RecentWrites.WriteStatus.Unknown());
+        assertThat(writes.statusOf(KEY, first, origin(first, true), false))
+                .isEqualTo(new RecentWrites.WriteStatus.Unknown());
     }
 
     /** The ring buffer grows and wraps around during the test. */
