@@ -195,6 +195,11 @@ public sealed interface Cell {
         return fromMillis < expiryMillis && expiryMillis <= toMillis;
     }
 
+    /** Returns whether a cell is a value whose TTL has elapsed. An evicted value is not. */
+    static boolean hasExpired(@Nullable Cell cell, long wallMillis) {
+        return expiresBetween(cell, 0, wallMillis);
+    }
+
     /**
      * Returns the expiry time for an eviction tombstone, which replaces an individually evicted value. The
      * result is the negated write time of the evicted value, so readers see the entry as expired and change feeds can

@@ -91,15 +91,16 @@ final class MemoryReads {
             return false;
         }
         Read read = new Read(key, level, plan, deadlineNanos, countsAsAccess, found.cell(), caller);
+        Cell held = found.cell();
+        // Reading the clock costs about a tenth of this path, so skip it for values without a TTL.
+        boolean canExpire = held instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
+        long wallMillis = canExpire ? context.wallMillis() : 0;
         if (isSingleReplica) {
             shared.hedgeLimiter().recordRead();
-            // Reading the clock costs about a tenth of this path, so skip it for values without a TTL.
-            boolean canExpire = found.cell() instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
-            complete(read, 1 << plan.self(), canExpire ? context.wallMillis() : 0);
+            complete(read, 1 << plan.self(), wallMillis);
             return true;
         }
-        Cell held = found.cell();
-        if (held == null || replica.isUnsettled(key, held)) {
+        if (held == null || Cell.hasExpired(held, wallMillis) || replica.isUnsettled(key, held)) {
             return false;
         }
         ReadBatch batch = batchFor(read);
@@ -296,7 +297,7 @@ final class MemoryReads {
             long elapsedNanos = context.now() - startedNanos;
             long wallMillis = context.wallMillis();
             // A slow read needs a trace for the slow log.
-            detach(others | (context.isSlow(elapsedNanos) ? same : justExpired(same, wallMillis)), false);
+            detach(others | (context.isSlow(elapsedNanos) ? same : expired(same, wallMillis)), false);
             long confirmed = same & attached;
             attached &= ~same;
             BatchMasks.forEach(same & ~confirmed, index -> {
@@ -317,19 +318,18 @@ final class MemoryReads {
                 SnapshotRead snapshot = read.caller().snapshot();
                 if (snapshot != null
                         && snapshot.wasHeldAtStart(peer, compared.timesOf(index))
-                        && context.isUnchangedSince(snapshot, read.key())
-                        && !snapshot.hasExpiredSinceStart(read.cell(), wallMillis)) {
+                        && context.isUnchangedSince(snapshot, read.key())) {
                     read.caller().onCurrentAtStart();
                 }
                 complete(read, 1 << read.plan().self() | 1 << read.plan().indexOf(peer), wallMillis);
             });
         }
 
-        /** Returns those of the given reads whose value a slower clock may not consider expired yet. */
-        private long justExpired(long mask, long wallMillis) {
+        /** Returns those of the given reads whose value has expired, which may need Paxos. */
+        private long expired(long mask, long wallMillis) {
             long expired = 0;
             for (int index = 0; index < reads.size(); index++) {
-                if (context.limits().expiredWithinClockSkew(reads.get(index).cell(), wallMillis)) {
+                if (Cell.hasExpired(reads.get(index).cell(), wallMillis)) {
                     expired |= 1L << index;
                 }
             }

@@ -370,7 +370,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
         responses.compareWith(newest);
         int equal = responses.equal() & replied;
         int older = responses.older() & replied;
-        if (call.trace().level().isSerial() && !rule.isMetBy(equal & responses.settled(), plan)) {
+        if (!rule.isMetBy(equal & responses.settled(), plan) && call.needsSettled(newest)) {
             readThroughPaxos();
             return;
         }
@@ -422,6 +422,9 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
 
     private void readThroughPaxos() {
         close();
+        if (call.countsAsAccess() && Cell.hasExpired(responses.newest(), context.wallMillis())) {
+            context.accessListener().onMiss(trace().key(), responses.newest());
+        }
         call.readThroughPaxos();
     }
 

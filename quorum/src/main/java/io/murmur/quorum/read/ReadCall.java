@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -223,8 +224,7 @@ final class ReadCall {
             context.accessListener().onMiss(trace.key(), cell);
         }
         if (context.limits().expiredWithinClockSkew(cell, wallMillis) && isOrderedWithPaxos()) {
-            // A node with a slower clock would still return the value, so a tombstone must replace it.
-            readThroughPaxos();
+            confirmExpiry((Cell.Live) Objects.requireNonNull(cell), wallMillis);
             return;
         }
         if (wasHeldAtStart && !Objects.requireNonNull(snapshot()).hasExpiredSinceStart(cell, wallMillis)) {
@@ -254,6 +254,35 @@ final class ReadCall {
         } else {
             validateTags(visible, version, Integer.bitCount(holders));
         }
+    }
+
+    /**
+     * Keeps a node with a slower clock from returning a value that has just expired. Replaces it with a tombstone, or else
+     * reads again when it has expired on all clocks.
+     */
+    private void confirmExpiry(Cell.Live value, long wallMillis) {
+        if (trace.level().isSerial() || canReplaceExpiredValue()) {
+            readThroughPaxos();
+            return;
+        }
+        long millis = value.expiresAtMillis() + context.hybridClock().maxSkewMillis() + 1 - wallMillis;
+        long nanos = Math.min(millis * 1_000_000, Math.max(0, trace.deadlineNanos() - context.now()));
+        context.timers().after(Duration.ofNanos(nanos), () -> new PendingRead(nextAttempt(Reason.CONFLICT)).start());
+    }
+
+    /** Returns false if only unreachable replicas may have a write at the cache's level, which a tombstone would delete. */
+    private boolean canReplaceExpiredValue() {
+        CacheSettings cache = context.settings().caches().get(trace.key().cache());
+        return cache == null
+                || plan.isLinearizable(cache.writeLevel())
+                || context.plans().alive(plan) == plan.all()
+                || shared.atomics().readLevel(trace.key(), plan).equals(Consistency.EACH_QUORUM);
+    }
+
+    /** Returns whether this read must use Paxos unless a quorum knows that the cell is settled. */
+    boolean needsSettled(@Nullable Cell cell) {
+        return trace.level().isSerial()
+                || (Cell.hasExpired(cell, context.wallMillis()) && isOrderedWithPaxos() && canReplaceExpiredValue());
     }
 
     private void validateTags(Cell.Live entry, @Nullable Version version, int responses) {

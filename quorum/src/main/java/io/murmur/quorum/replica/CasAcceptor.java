@@ -406,6 +406,13 @@ public final class CasAcceptor implements PaxosPromises {
         }
         long floor = floor(key.slot());
         boolean isAboveFloor = floor == 0 || Long.compareUnsigned(cell.version().timestamp(), floor) > 0;
+        if (!isAboveFloor
+                && cell instanceof Cell.Live live
+                && live.expiresAtMillis() != Cell.NEVER
+                && Cell.hasExpired(cell, clock.wallMillis())) {
+            // It may have expired during a promise that is lost.
+            return SettledState.FORGOTTEN;
+        }
         // A tombstone that is not a rewrite may stand for a range tombstone, which has no flag.
         return isAboveFloor || ((cell instanceof Cell.Live || cell.isRewrite()) && usesUnsettledFlag(key))
                 ? SettledState.SETTLED

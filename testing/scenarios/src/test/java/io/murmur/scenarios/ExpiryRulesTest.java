@@ -49,13 +49,23 @@ class ExpiryRulesTest {
 
     /** Only the second node accepts the proposal, and is then cut off until the others have answered a read. */
     @ParameterizedTest
-    @CsvSource({"NONE, 0", "REPORT_UNCONFIRMED_EXPIRY, 2"})
-    void proposalOnMinorityDoesNotExtendExpiredValue(Mutant mutant, int expected) {
+    @CsvSource({
+        "NONE, false, 0",
+        "NONE, true, 0",
+        "REPORT_UNCONFIRMED_EXPIRY, false, 2",
+        "REPORT_UNCONFIRMED_EXPIRY, true, 2"
+    })
+    void proposalOnMinorityDoesNotExtendExpiredValue(Mutant mutant, boolean losesPromise, int expected) {
         TransactionCluster cluster = withExpiringValue(mutant);
         Hold fromSecond = cluster.hold(sent -> sent.from().equals(SECOND));
         cluster.hold(sent ->
                 sent.request() != null && sent.from().equals(FIRST) && sent.to().equals(THIRD));
         replaceAndAwaitExpiry(cluster);
+        if (losesPromise) {
+            cluster.world.crash(FIRST);
+            cluster.world.start(FIRST);
+            cluster.world.run(Duration.ofSeconds(3));
+        }
 
         assertThat(read(cluster, THIRD)).isZero();
         fromSecond.drop();

@@ -193,6 +193,25 @@ class RegionRulesTest {
     }
 
     @Test
+    void readOfExpiredValueDoesNotDeleteWriteBehindACut() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.call(EAST, put("old", TIMEOUT.plusSeconds(2).toMillis()));
+        cluster.world.run(Duration.ofSeconds(1));
+        cluster.cutAfter(2);
+        cluster.call(EAST, put("new", ClientRequest.TTL_NONE));
+        cluster.world.run(Duration.ofSeconds(1));
+
+        assertThat(cluster.get(WEST, KEY, Consistency.QUORUM)).isNull();
+        cluster.heal();
+        assertThat(cluster.get(WEST, KEY, Consistency.QUORUM)).isEqualTo("new");
+    }
+
+    private static LongFunction<ClientRequest> put(String value, long ttlMillis) {
+        return deadline ->
+                new ClientRequest.Put(0, 0, deadline, KEY, TypedValue.string(value.getBytes(UTF_8)), ttlMillis, null);
+    }
+
+    @Test
     void rewriteUsesAMajorityOfEachRegion() {
         assertThat(readAfterRemoteExtension(Mutant.NONE)).isNull();
         assertThat(readAfterRemoteExtension(Mutant.IGNORE_REGIONS)).isEqualTo("7");
@@ -416,10 +435,14 @@ class RegionRulesTest {
         }
 
         void cut() {
-            LinkedHashSet<NodeId> east = new LinkedHashSet<>(NODES.subList(0, 3));
-            LinkedHashSet<NodeId> west = new LinkedHashSet<>(NODES.subList(3, 6));
-            world.cut(east, west);
-            world.cut(west, east);
+            cutAfter(3);
+        }
+
+        void cutAfter(int nodes) {
+            LinkedHashSet<NodeId> first = new LinkedHashSet<>(NODES.subList(0, nodes));
+            LinkedHashSet<NodeId> rest = new LinkedHashSet<>(NODES.subList(nodes, 6));
+            world.cut(first, rest);
+            world.cut(rest, first);
             world.run(TIMEOUT);
         }
 

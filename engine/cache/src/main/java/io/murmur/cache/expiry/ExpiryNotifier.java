@@ -287,8 +287,10 @@ public final class ExpiryNotifier implements CellObserver {
             ClientReply.Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Value value) {
                 if (value.cell() == null) {
-                    // Wait for the maximum clock drift, so that a read through any node finds the value expired.
-                    environment.timers().after(settings.maxClockDrift(), () -> reporter.expired(due.key()));
+                    // Wait until the consumer's read finds the value expired on any node, and need not replace it.
+                    environment
+                            .timers()
+                            .after(settings.maxClockDrift().multipliedBy(3), () -> reporter.expired(due.key()));
                     notifyListener(due.key());
                 }
             } else if (watchedCaches.contains(due.key().cache()) && !checksByKey.containsKey(due.key())) {

@@ -248,7 +248,7 @@ class ExpiryNotifierTest {
 
     /** A consumer may read through any node, including one with a slow clock. */
     @Test
-    void notifiesConsumerAfterMaxClockDrift() {
+    void notifiesConsumerWhenAllClocksArePastTheExpiry() {
         CacheBench plain = new CacheBench();
         plain.adopt(plain.ring);
         plain.cache.track(
@@ -273,6 +273,7 @@ class ExpiryNotifierTest {
                 plain.respond(owner, value);
             }
         }
+        plain.advance(ONE_SECOND);
         assertThat(expired(plain)).isEmpty();
         plain.advance(Duration.ofMillis(600));
 
