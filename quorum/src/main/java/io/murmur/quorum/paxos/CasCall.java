@@ -120,12 +120,12 @@ public final class CasCall<R> {
     }
 
     /**
-     * Returns the version to report when a cell has been chosen. A put or delete that the cell has already overwritten
-     * gets a lower one, because a client-side cache ignores the invalidation for the version of its own write.
+     * Returns the version to report when a cell has been chosen. A put or delete that has already been overwritten gets one
+     * below the last change, because a client-side cache ignores the invalidation for the version of its own write.
      */
     Version reportedVersion(Cell chosen) {
         return change instanceof BlindWrite write && !write.matches(chosen)
-                ? chosen.version().predecessor()
+                ? chosen.lastChange().predecessor()
                 : chosen.version();
     }
 

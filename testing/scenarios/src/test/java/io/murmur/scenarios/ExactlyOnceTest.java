@@ -8,9 +8,13 @@ import static io.murmur.scenarios.TransactionCluster.TIMEOUT;
 import static io.murmur.simulation.register.RegisterAction.FOREVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.ClientReply;
+import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.simulation.World;
@@ -38,6 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,6 +124,27 @@ class ExactlyOnceTest {
             // The write of 0 was never acknowledged, so it may take effect at any time.
             assertThat(cluster.get(node, A).result()).isIn(0, 2);
         }
+    }
+
+    @Test
+    void retryOfOverwrittenPutReportsVersionBelowTheLaterWrite() {
+        Version id = new Version(
+                Version.before(cluster.engine(FIRST).clock().wallMillis()).timestamp(), new NodeId(9, 9));
+        IdempotencyKey origin = new IdempotencyKey(id, 0, false, 9);
+        put(FIRST, 1, origin);
+        Version later = put(SECOND, 2, null);
+
+        assertThat(put(THIRD, 1, origin.asRetry())).isLessThan(later);
+        assertThat(cluster.get(FIRST, A).result()).isEqualTo(2);
+    }
+
+    private Version put(NodeId node, int count, @Nullable IdempotencyKey origin) {
+        TypedValue value = TransactionCluster.counter(count, Version.ZERO).value();
+        ClientReply.Result result = cluster.call(
+                node,
+                deadline -> new ClientRequest.Put(
+                        0, 0, deadline, A, value, FOREVER, Consistency.QUORUM, false, false, origin, List.of()));
+        return ((ClientReply.Written) result).version();
     }
 
     /** The coordinator of "a" learns of "b", which comes from a faster clock, only after both have been read. */
