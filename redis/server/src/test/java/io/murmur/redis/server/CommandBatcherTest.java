@@ -445,7 +445,7 @@ class CommandBatcherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"one", "all", "each_quorum"})
+    @ValueSource(strings = {"one", "two", "all"})
     void plainCommandsKeepALevelThatIsNoMajority(String level) {
         session().setDefaultLevels(new Levels(null, Consistency.parse(level), null));
         send(times(20, "set a 1"));
