@@ -251,6 +251,7 @@ public final class Node implements NodeView, AutoCloseable {
                     httpLoop(),
                     bootstrap ->
                             Server.bind(bootstrap, configuration.httpHost(), configuration.httpPort(), "http.port"));
+            teardown.add(http::close);
             this.pubSub = new PubSubAdapter(
                     self,
                     engine,

@@ -170,7 +170,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private void close() {
+    void close() {
         end();
         channel.close();
     }

@@ -126,6 +126,20 @@ public final class HttpServer {
         new HttpConnection(this, channel).addTo(channel.pipeline());
     }
 
+    /**
+     * Starts closing the port and all connections. Thread-safe. An event loop that shuts down without a quiet period may
+     * leave its channels open.
+     */
+    public void close() {
+        Channel channel = listening;
+        if (channel != null) {
+            channel.eventLoop().execute(() -> {
+                channel.close();
+                List.copyOf(open).forEach(HttpConnection::close);
+            });
+        }
+    }
+
     /** Returns the bound port, or 0 before binding. */
     public int port() {
         return listening == null ? 0 : ((InetSocketAddress) listening.localAddress()).getPort();
