@@ -152,7 +152,7 @@ final class Forwarder implements PeerCalls.ReplyHandler {
         context.times().recordRoundTrip(now - request.sentNanos());
         call.recordWait(WaitCause.REPLICA, now);
         call.trace().recordForwardedResult(target);
-        // The replica's clock has decided whether the value has expired.
+        // The replica has already checked the expiry. At time 0, this node's clock cannot hide the value.
         Applied<?> applied = result.value() == null
                 ? call.restoreResult(null)
                 : call.apply(result.value(), true, 0, now, context.times());

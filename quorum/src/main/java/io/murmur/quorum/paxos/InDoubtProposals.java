@@ -59,7 +59,10 @@ final class InDoubtProposals {
         return Lists.transform(proposals, proposal -> proposal.link().version());
     }
 
-    /** Returns the lookup for the links that the proposal after this prepare phase must carry; null ends them. */
+    /**
+     * Returns a function from an ancestor's version to the link that the next proposal must carry. The function returns
+     * null if the link is unknown or the replicas already have it.
+     */
     Function<Version, @Nullable ProposalRecord> ancestorsToSend(CasRound round) {
         Cell current = round.promised().newest();
         // A new owner receives cells without their links, even if they are settled.

@@ -270,7 +270,10 @@ final class ReadCall {
         context.timers().after(Duration.ofNanos(nanos), () -> new PendingRead(nextAttempt(Reason.CONFLICT)).start());
     }
 
-    /** Returns false if only unreachable replicas may have a write at the cache's level, which a tombstone would delete. */
+    /**
+     * Returns whether this read may replace an expired value with a tombstone. It may not if the cache's write level
+     * allows a newer value to exist only on unreachable replicas, because the tombstone would delete that value.
+     */
     private boolean canReplaceExpiredValue() {
         CacheSettings cache = context.settings().caches().get(trace.key().cache());
         return cache == null

@@ -384,7 +384,7 @@ public final class CasAcceptor implements PaxosPromises {
 
     /**
      * Returns whether a stored cell is settled, that is, written before any higher ballot was promised. An absent cell
-     * is always settled.
+     * is always settled. A value that expires while a ballot is promised is not.
      */
     SettledState settledState(Key key, @Nullable Cell cell) {
         if (cell == null) {
@@ -410,7 +410,7 @@ public final class CasAcceptor implements PaxosPromises {
                 && cell instanceof Cell.Live live
                 && live.expiresAtMillis() != Cell.NEVER
                 && Cell.hasExpired(cell, clock.wallMillis())) {
-            // It may have expired during a promise that is lost.
+            // The proposer of a forgotten promise may still extend the value's TTL.
             return SettledState.FORGOTTEN;
         }
         // A tombstone that is not a rewrite may stand for a range tombstone, which has no flag.
