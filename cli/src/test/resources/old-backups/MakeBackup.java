@@ -8,16 +8,14 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Made the archives in this folder, which OldBackupsTest restores. Never make them with a newer build.
+ * Makes an archive for OldBackupsTest. Never replace an archive with that of a newer build.
  *
- * <p>Build the old commit with {@code mvn -Dmaven.test.skip -pl node -am package}. Then, in an empty directory:
+ * <p>Unpack a release into $RELEASE. Then, in an empty directory:
  *
  * <pre>
- * java -cp "$OLD/node/target/murmur-node.jar:$OLD/node/target/lib/*" MakeBackup.java CLUSTER_VERSION
- * jar --create --no-manifest --file NAME.zip backup moment
+ * java -cp "$RELEASE/murmur-cli.jar:$RELEASE/lib/*" MakeBackup.java
+ * jar --create --no-manifest --file VERSION.zip backup moment
  * </pre>
- *
- * <p>0.1.0.zip is from commit 980eae29 with cluster version 2, and 5568a1d6.zip from that commit with version 3.
  */
 public class MakeBackup {
 
@@ -25,7 +23,6 @@ public class MakeBackup {
     static final Duration DECADES = Duration.ofDays(70 * 365);
 
     public static void main(String[] args) throws Exception {
-        boolean hasPages = args[0].equals("3");
         start("node", "--data=data", "--set=partitions=4", "--set=shards=1", "--set=storage.free-disk-floor=0");
         try {
             MurmurClient client = connect();
@@ -33,7 +30,7 @@ public class MakeBackup {
                 murmur("cache", "create", cache);
             }
             murmur("cache", "create", "evicting", "--max-entries=10", "--eviction=lru", "--ttl=600000h");
-            writeWithRedis(hasPages);
+            writeWithRedis();
             writeWithJava(client);
             start("backup", "follow", "backup");
             // Flushes the memtables, so that the real backup has these values next to what supersedes them.
@@ -48,8 +45,8 @@ public class MakeBackup {
                 survivors += cache(client, "evicting").get("key" + i).isPresent() ? 1 : 0;
             }
             redis("SET survivors " + survivors);
-            backUpDuringTransactions(hasPages ? "" : "{slot}");
-            writeAfterBackup(client, hasPages);
+            backUpDuringTransactions();
+            writeAfterBackup(client);
             Thread.sleep(8_000);
             Files.writeString(Path.of("moment"), Instant.now().toString());
             Thread.sleep(1_000);
@@ -63,7 +60,7 @@ public class MakeBackup {
         }
     }
 
-    static void writeWithRedis(boolean hasPages) throws IOException {
+    static void writeWithRedis() throws IOException {
         redis("SET string value", "SET overwritten old", "SET deleted old", "SET deleted-later old", "INCRBY counter 42",
                 "SET expiring value PXAT " + YEAR_2100, "SET expired value PX 1", "SETBIT binary 0 1",
                 "HSET hash a 1 b 2", "HPEXPIREAT hash " + YEAR_2100 + " FIELDS 1 b", "SADD set a b",
@@ -72,21 +69,17 @@ public class MakeBackup {
         redis(new String[] {"SCRIPT", "LOAD", "return 'script'"});
         redis(new String[] {"FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 7 end)"});
         for (int i = 0; i < 100; i++) {
-            addToLargeCollections(i, hasPages);
+            addToLargeCollections(i);
         }
-        if (hasPages) {
-            redis("XGROUP CREATE stream group 0", "XREADGROUP GROUP group alice COUNT 2 STREAMS stream >");
-            redis("HSET large-value field " + "v".repeat(5000), "PFADD hll a b c");
-        }
+        redis("XGROUP CREATE stream group 0", "XREADGROUP GROUP group alice COUNT 2 STREAMS stream >");
+        redis("HSET large-value field " + "v".repeat(5000), "PFADD hll a b c");
     }
 
-    static void addToLargeCollections(int i, boolean hasPages) throws IOException {
+    static void addToLargeCollections(int i) throws IOException {
         String element = "%0100d".formatted(i);
         redis("RPUSH large-list " + element, "HSET large-hash " + element + " " + i, "SADD large-set " + element,
                 "ZADD large-zset " + i + " " + element);
-        if (hasPages) {
-            redis("XADD stream " + (i + 1) + "-0 field " + element);
-        }
+        redis("XADD stream " + (i + 1) + "-0 field " + element);
     }
 
     static void writeWithJava(MurmurClient client) throws Exception {
@@ -118,11 +111,11 @@ public class MakeBackup {
     }
 
     /** The backup holds back decisions, so it contains the locks of the transactions in flight. */
-    static void backUpDuringTransactions(String tag) throws Exception {
+    static void backUpDuringTransactions() throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
         List<Thread> threads = new ArrayList<>();
         for (int pair = 0; pair < 4; pair++) {
-            String[] lines = {"MULTI", "INCR " + tag + "left" + pair, "INCR " + tag + "right" + pair, "EXEC"};
+            String[] lines = {"MULTI", "INCR left" + pair, "INCR right" + pair, "EXEC"};
             threads.add(Thread.ofPlatform().start(() -> {
                 try {
                     while (!isDone.get()) {
@@ -140,10 +133,10 @@ public class MakeBackup {
         }
     }
 
-    static void writeAfterBackup(MurmurClient client, boolean hasPages) throws IOException {
+    static void writeAfterBackup(MurmurClient client) throws IOException {
         redis("SET later value PXAT " + YEAR_2100, "DEL deleted-later", "RPUSH list c");
         for (int i = 100; i < 150; i++) {
-            addToLargeCollections(i, hasPages);
+            addToLargeCollections(i);
         }
         cacheMiss(cache(client, "java"), "later-miss");
         cache(client, "java").put("later-tagged", "value", RequestOptions.defaults().tags("valid"));
@@ -201,7 +194,7 @@ public class MakeBackup {
 
     static Process start(String... words) throws IOException {
         List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow(),
-                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "io.murmur.node.cli.Main"));
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), "io.murmur.cli.Main"));
         command.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("MURMUR_HTTP_TOKEN", "token-for-the-old-backups");

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Restores backups that unpublished builds made at cluster versions 2 and 3. {@code old-backups/MakeBackup.java}, among
- * the test resources, wrote their contents.
+ * Restores backups of published releases. {@code old-backups/MakeBackup.java}, among the test resources, wrote their
+ * contents.
  */
 @Timeout(180)
 class OldBackupsTest {
@@ -59,15 +59,15 @@ class OldBackupsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, false", "5568a1d6, true"})
-    void restoresBackup(String build, boolean hasPages) throws Exception {
-        unzip(build);
+    @ValueSource(strings = "0.2.0")
+    void restoresBackup(String release) throws Exception {
+        unzip(release);
         murmur("backup", "verify", backup());
 
         murmur("backup", "restore", backup(), http());
 
-        assertUnchangedEntries(hasPages);
-        assertLargeCollections(100, hasPages);
+        assertUnchangedEntries();
+        assertLargeCollections(100);
         assertThat(redis("MGET deleted-later later")).isEqualTo("[old, nil]");
         assertThat(redis("LRANGE list 0 -1")).isEqualTo("[a, b]");
         assertThat(keys("cleared-later")).containsExactly("before");
@@ -77,22 +77,19 @@ class OldBackupsTest {
         assertThat(keys("evicting")).hasSize(Integer.parseInt(redis("GET survivors")));
         // The backup has the locks of these transactions.
         for (int pair = 0; pair < 4; pair++) {
-            String tag = hasPages ? "" : "{slot}";
-            assertThat(redis("GET " + tag + "left" + pair))
-                    .containsOnlyDigits()
-                    .isEqualTo(redis("GET " + tag + "right" + pair));
+            assertThat(redis("GET left" + pair)).containsOnlyDigits().isEqualTo(redis("GET right" + pair));
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1.0, false", "5568a1d6, true"})
-    void restoresPointInTime(String build, boolean hasPages) throws Exception {
-        unzip(build);
+    @ValueSource(strings = "0.2.0")
+    void restoresPointInTime(String release) throws Exception {
+        unzip(release);
 
         murmur("backup", "restore", backup(), "--to=" + Files.readString(folder.resolve("moment")), http());
 
-        assertUnchangedEntries(hasPages);
-        assertLargeCollections(150, hasPages);
+        assertUnchangedEntries();
+        assertLargeCollections(150);
         assertThat(redis("MGET deleted-later later too-late")).isEqualTo("[nil, value, nil]");
         assertExpiresIn2100("PEXPIRETIME later");
         assertThat(redis("LRANGE list 0 -1")).isEqualTo("[a, b, c]");
@@ -103,13 +100,13 @@ class OldBackupsTest {
 
     @Test
     void exportsBackup() throws Exception {
-        unzip("5568a1d6");
+        unzip("0.2.0");
         String file = folder.resolve("dump.rdb").toString();
 
         murmur("export", file, "--from=" + backup(), "--for=redis", "--skip-keys=expiring-set");
         murmur("import", file, http());
 
-        assertLargeCollections(100, true);
+        assertLargeCollections(100);
         assertThat(redis("MGET string deleted expired")).isEqualTo("[value, nil, nil]");
         assertThat(Files.readString(Path.of(file), StandardCharsets.ISO_8859_1)).contains("#!lua name=lib");
         assertThat(redis("KEYS *")).as("no internal record is visible").matches("[\\[\\], {}a-z0-9-]+");
@@ -117,7 +114,7 @@ class OldBackupsTest {
     }
 
     /** Checks the entries that did not change after the backup. */
-    private void assertUnchangedEntries(boolean hasPages) throws Exception {
+    private void assertUnchangedEntries() throws Exception {
         assertThat(redis("MGET string overwritten deleted counter expiring expired"))
                 .isEqualTo("[value, new, nil, 42, value, nil]");
         assertThat(redis("TTL string")).isEqualTo("-1");
@@ -130,11 +127,9 @@ class OldBackupsTest {
         assertThat(redis("ZRANGE zset 0 -1 WITHSCORES")).isEqualTo("[a, 1.5, b, 2]");
         assertThat(redis("EVALSHA fb88974c6eef33706e77fb4669a046bc28979a72 0")).isEqualTo("script");
         assertThat(redis("FCALL f 0")).isEqualTo("7");
-        if (hasPages) {
-            assertThat(redis("XPENDING stream group")).isEqualTo("[2, 1-0, 2-0, [[alice, 2]]]");
-            assertThat(redis("HGET large-value field")).isEqualTo("v".repeat(5000));
-            assertThat(redis("PFCOUNT hll")).isEqualTo("3");
-        }
+        assertThat(redis("XPENDING stream group")).isEqualTo("[2, 1-0, 2-0, [[alice, 2]]]");
+        assertThat(redis("HGET large-value field")).isEqualTo("v".repeat(5000));
+        assertThat(redis("PFCOUNT hll")).isEqualTo("3");
         assertThat(redis("KEYS *")).as("no internal record is visible").matches("[\\[\\], {}a-z0-9-]+");
         assertThat(cache("default.db3").get("string")).contains("in-database-3");
         assertThat(keys("cleared")).containsExactly("after");
@@ -145,7 +140,7 @@ class OldBackupsTest {
         assertThat(client.lock("lock").tryLock()).as("locks are not restored").isTrue();
     }
 
-    private void assertLargeCollections(int size, boolean hasStream) throws IOException {
+    private void assertLargeCollections(int size) throws IOException {
         List<String> elements =
                 IntStream.range(0, size).mapToObj("%0100d"::formatted).toList();
         assertThat(redis("LRANGE large-list 0 -1")).isEqualTo(elements.toString());
@@ -153,9 +148,7 @@ class OldBackupsTest {
         assertThat(redis("SORT large-set ALPHA")).isEqualTo(elements.toString());
         assertThat(redis("HMGET large-hash " + String.join(" ", elements)))
                 .isEqualTo(IntStream.range(0, size).boxed().toList().toString());
-        if (hasStream) {
-            assertThat(redis("XRANGE stream - +")).containsSubsequence(elements);
-        }
+        assertThat(redis("XRANGE stream - +")).containsSubsequence(elements);
         assertThat(redis("RPUSH large-list more")).isEqualTo(Integer.toString(size + 1));
     }
 
@@ -202,9 +195,9 @@ class OldBackupsTest {
         return cache(cache).keys();
     }
 
-    private void unzip(String build) throws IOException {
+    private void unzip(String release) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(
-                Objects.requireNonNull(getClass().getResourceAsStream("/old-backups/" + build + ".zip")))) {
+                Objects.requireNonNull(getClass().getResourceAsStream("/old-backups/" + release + ".zip")))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = folder.resolve(entry.getName());
                 if (!entry.isDirectory()) {

@@ -104,7 +104,7 @@ final class BackupRestoreCommand extends Subcommand {
             createMissingCaches(backup);
             try (MurmurClient client = node.client()) {
                 BulkEntryWriter writer = new BulkEntryWriter(client, this::count);
-                BackupCells cells = new BackupCells(backup, tables);
+                BackupCells cells = new BackupCells(tables);
                 cells.forEach((key, value) -> {
                     if (!isRestored(key, startedOver)) {
                         return;

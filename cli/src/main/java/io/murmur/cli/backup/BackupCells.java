@@ -7,27 +7,24 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
-import io.murmur.model.TypedValue;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.transaction.BackupValueResolver;
 import io.murmur.storage.BackupSsTables;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the cells of a backup, and translates those of the {@link LegacyFormat}. Blocks. Not thread-safe. */
+/** Reads the cells of a backup. Blocks. Not thread-safe. */
 public final class BackupCells implements BackupValueResolver.Cells {
 
     private final BackupSsTables tables;
-    private final boolean isLegacy;
 
     /** Receives the values of a backup. */
     public interface Visitor {
         void visit(Key key, Cell.Live value) throws IOException, InterruptedException;
     }
 
-    public BackupCells(Backup backup, BackupSsTables tables) {
+    public BackupCells(BackupSsTables tables) {
         this.tables = tables;
-        this.isLegacy = backup.clusterVersion() <= LegacyFormat.LAST_VERSION;
     }
 
     /** Returns the pages of a cache in a backup. */
@@ -37,8 +34,7 @@ public final class BackupCells implements BackupValueResolver.Cells {
 
     @Override
     public @Nullable Cell get(Key key) throws IOException {
-        Cell cell = tables.get(isLegacy ? LegacyFormat.storedKey(key) : key);
-        return cell == null ? null : translate(cell);
+        return tables.get(key);
     }
 
     /** Visits each key that has a value, even an expired one. A locked key has the value that its transaction left. */
@@ -52,12 +48,9 @@ public final class BackupCells implements BackupValueResolver.Cells {
     }
 
     private void visit(KeyedCell entry, Visitor visitor) throws IOException, InterruptedException {
-        Cell cell = translate(entry.cell());
-        Cell.Live value = isLegacy && cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK
-                ? LegacyFormat.resolveLock(entry.key(), live, this)
-                : BackupValueResolver.of(cell, this);
+        Cell.Live value = BackupValueResolver.of(entry.cell(), this);
         if (value != null) {
-            visitor.visit(isLegacy ? LegacyFormat.key(entry.key()) : entry.key(), (Cell.Live) translate(value));
+            visitor.visit(entry.key(), value);
         }
     }
 
@@ -69,9 +62,5 @@ public final class BackupCells implements BackupValueResolver.Cells {
             }
         }
         return true;
-    }
-
-    private Cell translate(Cell cell) {
-        return isLegacy ? LegacyFormat.cell(cell) : cell;
     }
 }

@@ -42,8 +42,8 @@ public final class BackupRepository {
     public static final String REMEDY =
             "delete the damaged files; the next backup fetches them again, if a node still has them";
 
-    /** Includes the versions at which no node of this build can run, because a backup is their only way to upgrade. */
-    private static final VersionRange RESTORABLE_VERSIONS = new VersionRange(1, ClusterVersion.SUPPORTED.newest());
+    /** The oldest version stays when nodes drop it, because the backups of a published release must always restore. */
+    private static final VersionRange RESTORABLE_VERSIONS = new VersionRange(4, ClusterVersion.SUPPORTED.newest());
 
     private static final String TABLES = "tables";
     private static final String MANIFESTS = "backups";

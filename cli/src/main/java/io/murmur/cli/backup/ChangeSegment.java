@@ -43,9 +43,6 @@ public record ChangeSegment(
 
     private static final int FORMAT = 3;
 
-    /** The first format with pages. It and its predecessor have the values of the {@link LegacyFormat}. */
-    private static final int PAGED_FORMAT = 2;
-
     private static final Pattern NAME = Pattern.compile("(\\d{12})-(\\d{1,15})-(\\d{1,15})(-all)?\\.gz");
 
     /**
@@ -146,10 +143,10 @@ public record ChangeSegment(
                 InputStream decompressed = new GZIPInputStream(compressed)) {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(decompressed.readAllBytes()));
             format = in.readUnsignedByte();
-            if (format >= 1 && format <= FORMAT) {
+            if (format == FORMAT) {
                 String position = new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
                 List<Page> pages = new ArrayList<>();
-                for (int left = format >= PAGED_FORMAT ? in.readInt() : 0; left > 0; left--) {
+                for (int left = in.readInt(); left > 0; left--) {
                     pages.add(new Page(
                             PageName.read(ByteBuffer.wrap(in.readNBytes(PageName.BYTES))),
                             in.readNBytes(in.readInt())));
@@ -158,7 +155,7 @@ public record ChangeSegment(
                 while (in.available() > 0) {
                     states.add(new State(
                             in.readNBytes(in.readInt()),
-                            in.readBoolean() ? readValue(in, format) : null,
+                            in.readBoolean() ? TypedValue.of(in.readByte(), in.readNBytes(in.readInt())) : null,
                             in.readLong()));
                 }
                 return new Content(position, states, pages);
@@ -168,13 +165,7 @@ public record ChangeSegment(
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException(location() + " is damaged", e);
         }
-        throw new IOException(location() + " has format " + format + ", but this build reads only formats up to "
-                + FORMAT + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
-    }
-
-    private static TypedValue readValue(DataInputStream in, int format) throws IOException {
-        return format == FORMAT
-                ? TypedValue.of(in.readByte(), in.readNBytes(in.readInt()))
-                : LegacyFormat.value(in.readNBytes(in.readInt()));
+        throw new IOException(location() + " has format " + format + ", but this build reads only format " + FORMAT
+                + "; use the build that wrote it, which is " + (format > FORMAT ? "newer" : "older"));
     }
 }

@@ -57,7 +57,7 @@ public final class RdbExporter {
 
     public RdbExporter(Backup backup, BackupSsTables tables, Options options) {
         this.tables = tables;
-        this.cells = new BackupCells(backup, tables);
+        this.cells = new BackupCells(tables);
         this.savedCaches = backup.caches().findValuesAsText("name");
         this.options = options;
     }

@@ -109,6 +109,19 @@ class BackupRepositoryTest {
     }
 
     @Test
+    void rejectsBackupOfUnpublishedVersion() throws IOException {
+        Backup backup = backup(1, "a");
+        Path manifest = Files.createDirectories(folder.resolve("backups")).resolve(backup.name() + ".json");
+        ObjectNode json = backup.toJson().put(Backup.CLUSTER_VERSION, 3);
+        Files.writeString(
+                manifest, json.put("crc32c", BackupRepository.checksum(json)).toString());
+
+        assertThatThrownBy(() -> new BackupRepository(folder).read(backup.name()))
+                .hasMessageContainingAll(
+                        manifest + " has cluster version 3, which is older", "use a release that supports version 3");
+    }
+
+    @Test
     void rejectsPathTraversalInFileName() throws IOException {
         Path foreign = Files.write(folder.resolve("foreign"), new byte[2]);
         Backup backup = backup(1, "../../foreign");

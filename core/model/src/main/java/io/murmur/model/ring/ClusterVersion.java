@@ -7,7 +7,7 @@ package io.murmur.model.ring;
  */
 public final class ClusterVersion {
 
-    /** The version of release 0.2.0. Of the earlier versions, only backups can be read. */
+    /** The version of release 0.2.0. */
     public static final int V5 = 5;
 
     /** The version of release 0.3.0. Its formats may change until that release is published. */
