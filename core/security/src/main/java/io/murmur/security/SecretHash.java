@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /**
  * The hash of a password or token, as stored in the users file. Passwords use salted PBKDF2 (RFC 8018) to resist
@@ -24,7 +26,7 @@ public sealed interface SecretHash {
         private static final String SCHEME = "pbkdf2-sha256";
 
         /**
-         * OWASP's Password Storage Cheat Sheet recommends this count for PBKDF2-HMAC-SHA256. It takes about 0.5 s on a
+         * OWASP's Password Storage Cheat Sheet recommends this count for PBKDF2-HMAC-SHA256. It takes about 1 s on a
          * slow core.
          */
         private static final int ITERATIONS = 600_000;
@@ -56,7 +58,7 @@ public sealed interface SecretHash {
         public static OfPassword create(String password, int iterations) {
             byte[] salt = new byte[SALT_BYTES];
             new SecureRandom().nextBytes(salt);
-            return new OfPassword(iterations, salt, Pbkdf2.derive(password, salt, iterations));
+            return new OfPassword(iterations, salt, derive(password, salt, iterations));
         }
 
         /**
@@ -84,13 +86,24 @@ public sealed interface SecretHash {
             return new OfPassword(iterations, salt, hash);
         }
 
+        private static byte[] derive(String password, byte[] salt, int iterations) {
+            try {
+                return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                        .generateSecret(
+                                new PBEKeySpec(password.toCharArray(), salt, iterations, HASH_BYTES * Byte.SIZE))
+                        .getEncoded();
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("this JDK cannot compute PBKDF2 with HMAC-SHA256", e);
+            }
+        }
+
         private static byte[] base64(String text) {
             return Base64.getDecoder().decode(text);
         }
 
         /** Returns whether the password matches this hash. Deliberately slow. */
         boolean matches(String password) {
-            return MessageDigest.isEqual(hash, Pbkdf2.derive(password, salt, iterations));
+            return MessageDigest.isEqual(hash, derive(password, salt, iterations));
         }
 
         @Override
