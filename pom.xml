@@ -118,6 +118,7 @@
     <kotlin.version>1.9.25</kotlin.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <logback.version>1.5.38</logback.version>
+    <lz4.version>1.14.1</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
     <micrometer.version>1.18.0</micrometer.version>
     <!-- The newest Netty version with a published native epoll library. -->
@@ -376,7 +377,7 @@
         <artifactId>mapdb</artifactId>
         <version>${mapdb.version}</version>
       </dependency>
-      <!-- MapDB declares these with version ranges. They are pinned for reproducible builds. -->
+      <!-- MapDB's libraries; see core/storage/pom.xml. -->
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
@@ -393,9 +394,9 @@
         <version>${eclipse-collections.version}</version>
       </dependency>
       <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections-forkjoin</artifactId>
-        <version>${eclipse-collections.version}</version>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <dependency>
         <groupId>org.mapdb</groupId>
