@@ -6,9 +6,10 @@ RUN groupadd --gid 7101 murmur \
  && useradd --uid 7101 --gid murmur --home-dir /var/lib/murmur --no-create-home --shell /usr/sbin/nologin murmur \
  && install --directory --owner murmur --group murmur /var/lib/murmur
 
-COPY cli/target/lib /opt/murmur/cli/target/lib
-COPY cli/target/murmur-cli.jar /opt/murmur/cli/target/
-COPY murmur /opt/murmur/
+COPY cli/target/lib /opt/murmur/lib
+COPY cli/target/murmur-cli.jar cli/bin/murmur /opt/murmur/
+# docker/image generates cli/target/licenses. The wildcard lets Compose build a local image without it.
+COPY LICENSE redis/lua/src/main/resources/META-INF/LICENSE-lua.txt cli/target/licenses* /opt/murmur/
 COPY docker/in-container/* /usr/local/bin/
 
 # Container-specific defaults. in-container/murmur sets the node's name and advertised address.

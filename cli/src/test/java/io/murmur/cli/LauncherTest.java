@@ -26,8 +26,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Verifies that {@code ./murmur} always runs the current build, never stale classes from a JVM training archive. Uses a
- * fake source tree with two small JARs that print their build name.
+ * Verifies that the launcher always runs the current build, never stale classes from a JVM training archive. Uses a
+ * fake installation with two small JARs that print their build name.
  */
 @Tag("slow")
 final class LauncherTest {
@@ -54,9 +54,9 @@ final class LauncherTest {
 
     @BeforeEach
     void buildAndTrain() throws IOException, InterruptedException {
-        target = home.resolve("cli/target");
+        target = home.resolve("installation");
         Files.createDirectories(target.resolve("lib"));
-        Files.copy(Path.of("..", "murmur"), home.resolve("murmur"));
+        Files.copy(Path.of("bin", "murmur"), target.resolve("murmur"));
         buildLibrary(LIBRARY, "one");
         buildMain("one");
         train();
@@ -220,7 +220,7 @@ final class LauncherTest {
 
     private Process start(String command, String javaOptions) throws IOException {
         ProcessBuilder launcher = new ProcessBuilder(
-                        "bash", home.resolve("murmur").toString(), command)
+                        "bash", target.resolve("murmur").toString(), command)
                 .redirectError(
                         ProcessBuilder.Redirect.appendTo(home.resolve("errors").toFile()));
         launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));

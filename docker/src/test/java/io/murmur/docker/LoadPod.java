@@ -53,9 +53,10 @@ final class LoadPod {
                 .map(file -> " -C " + file.getParent() + " " + file.getName())
                 .collect(Collectors.joining());
         run("bash -c 'tar -c" + files + " | kubectl exec -i " + name + " -- tar -x -C /tmp'");
-        String java =
-                "java -XX:TieredStopAtLevel=1 -cp /tmp/test-classes:/tmp/classes:/tmp/*:/opt/murmur/cli/target/lib/* "
-                        + PodLoad.class.getName() + " " + name + " " + String.join(" ", clients);
+        // Release 0.2.0 has its libraries in cli/target.
+        String java = "java -XX:TieredStopAtLevel=1 -cp /tmp/test-classes:/tmp/classes:/tmp/*:/opt/murmur/lib/*"
+                + ":/opt/murmur/cli/target/lib/* " + PodLoad.class.getName() + " " + name + " "
+                + String.join(" ", clients);
         this.outcome = CompletableFuture.supplyAsync(
                 () -> attempt(exec + java), Thread.ofPlatform().daemon()::start);
         awaitProgress();
