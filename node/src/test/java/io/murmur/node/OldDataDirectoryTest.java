@@ -26,7 +26,7 @@ class OldDataDirectoryTest {
             Map<Path, Integer> before = hashFiles(data);
 
             assertThatThrownBy(() -> cluster.start("a"))
-                    .hasMessageContainingAll("cluster version " + version, "backup create", "backup restore");
+                    .hasMessageContainingAll("cluster version " + version, "older", "use a release that supports");
             assertThat(hashFiles(data)).isEqualTo(before);
         }
     }

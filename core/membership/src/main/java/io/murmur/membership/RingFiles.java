@@ -59,12 +59,6 @@ final class RingFiles {
 
     private static Ring readRing(WireReader in, VersionRange supported) throws IOException {
         int version = in.readCount(Integer.MAX_VALUE);
-        if (version < ClusterVersion.RELEASED.oldest()) {
-            throw new IOException("the data directory has cluster version " + version
-                    + ", whose files this build cannot read; nothing was changed. Start the cluster with the build"
-                    + " that wrote it, run 'murmur backup create', and then run 'murmur backup restore' against a new"
-                    + " cluster with empty data directories");
-        }
         if (!supported.contains(version)) {
             throw new IOException(ClusterVersion.unsupported("the data directory", version, supported));
         }
