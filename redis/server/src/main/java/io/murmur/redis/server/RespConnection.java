@@ -66,6 +66,15 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private static final Reply CUT_OFF = Reply.error(
             "TIMEOUT the node was cut off while the command was waiting; this and all later commands were not run");
 
+    /** The stages of closing. A connection never returns to an earlier one. */
+    private enum State {
+        SERVING,
+        /** No further command starts. Running commands still get their replies. */
+        CLOSING,
+        /** No further reply is written. The socket may stay open until the client has read the earlier ones. */
+        CLOSED
+    }
+
     private final RespServer server;
     private final ClientSession session;
     private final RequestStream requests;
@@ -111,11 +120,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Whether reading has stopped. Requests that were already received still run. */
     private volatile boolean isDraining;
 
-    /** Whether the connection has stopped starting commands. */
-    private boolean isClosing;
-
     private volatile boolean isInputShutDown;
-    private volatile boolean isClosed;
+    private volatile State state = State.SERVING;
 
     /** Handles flow-control events and prefetch hints from the request stream. */
     private final class RequestListener implements RequestStream.Listener {
@@ -196,7 +202,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             }
             // Close without an error reply, so that the client treats it as a closed port and tries another node.
             case STOPPING -> {
-                isClosing = true;
+                closeAfterReplies();
                 context.close();
             }
         }
@@ -204,13 +210,14 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void reject(String error) {
         replies.writeError(error);
-        isClosing = true;
         flushAndClose();
     }
 
     @Override
     public void closeAfterReplies() {
-        isClosing = true;
+        if (state == State.SERVING) {
+            state = State.CLOSING;
+        }
     }
 
     /**
@@ -227,7 +234,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void stopStartingCommands() {
-        isClosing = true;
+        closeAfterReplies();
         waiting = null;
         closeIfDone();
     }
@@ -257,13 +264,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void closeIfDone() {
-        if (isClosing && pipeline.isEmpty() && !isClosed) {
+        if (state == State.CLOSING && pipeline.isEmpty()) {
             flushAndClose();
         }
     }
 
     private void flushAndClose() {
-        isClosed = true;
+        state = State.CLOSED;
         auth.stop();
         session.stopTracking();
         replies.close();
@@ -287,8 +294,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        isClosing = true;
-        isClosed = true;
+        state = State.CLOSED;
         waiting = null;
         if (deadline != null) {
             deadline.cancel(false);
@@ -309,7 +315,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         ByteBuf bytes = (ByteBuf) read;
         server.statistics().read(bytes.readableBytes());
         quietSinceNanos = nanoTime.getAsLong();
-        if (isClosing) {
+        if (state != State.SERVING) {
             bytes.release();
             return;
         }
@@ -348,14 +354,14 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         isProcessing = true;
         commandTimer.startIteration();
         try {
-            while (!isClosing && hasCapacity()) {
+            while (state == State.SERVING && hasCapacity()) {
                 ResolvedCommand next = waiting == null ? next() : waiting;
                 if (next == null) {
                     break;
                 }
                 waiting = null;
                 if (isAbandoned(commandTimer.lastNanos())) {
-                    isClosing = true;
+                    closeAfterReplies();
                     break;
                 }
                 CommandBatcher.Action action = batcher.actionFor(next, requests.hasMore());
@@ -364,12 +370,12 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     break;
                 }
                 if (hasGivenUpDuringWait()) {
-                    isClosing = true;
+                    closeAfterReplies();
                     break;
                 }
                 if (backlogSinceNanos != null && mayWrite(next) && mayHaveMissedDisconnect(backlogSinceNanos)) {
                     rejectRequest(CUT_OFF);
-                    isClosing = true;
+                    closeAfterReplies();
                     break;
                 }
                 run(next, action == CommandBatcher.Action.BATCH);
@@ -378,20 +384,20 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             server.statistics().malformed();
             LOG.debug("{}: {}", address(), e.getMessage());
             rejectRequest(e.reply());
-            isClosing = true;
+            closeAfterReplies();
         } finally {
             commandTimer.endBatch();
             isProcessing = false;
         }
-        if (stall.isTimedOut() && isBacklogFull() && !isClosing) {
+        if (stall.isTimedOut() && isBacklogFull() && state == State.SERVING) {
             rejectPipeline();
         }
-        requests.release(isClosing);
+        requests.release(state != State.SERVING);
         slowCommands.setWaitingForMemory(requests.isWaitingForMemory());
         replies.buffers().update();
         if (isDraining && waiting == null && pipeline.isEmpty() && hasCapacity()) {
             // Any remaining input is an incomplete request.
-            isClosing = true;
+            closeAfterReplies();
         }
         boolean isBusy = requests.isWaitingForMemory() || (requests.hasMore() && (waiting != null || !hasCapacity()));
         if (!isBusy && waiting == null) {
@@ -400,8 +406,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             busySinceNanos = nanoTime.getAsLong();
             backlogSinceNanos = backlogSinceNanos == null ? busySinceNanos : backlogSinceNanos;
         }
-        boolean shouldStopReading = isDraining || isClosing || (stall.isStalled() ? isBacklogFull() : isBusy);
-        if (channel.config().isAutoRead() == shouldStopReading && !isClosed) {
+        boolean shouldStopReading =
+                isDraining || state != State.SERVING || (stall.isStalled() ? isBacklogFull() : isBusy);
+        if (channel.config().isAutoRead() == shouldStopReading && state != State.CLOSED) {
             channel.config().setAutoRead(!shouldStopReading);
             if (!shouldStopReading) {
                 // A half-close may have been waiting unread, so the time under backpressure does not make it late.
@@ -447,7 +454,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         server.logProblem(host() + ": " + reason);
         rejectRequest(
                 Reply.error("ERR " + reason + "; this and all later commands were not run; send shorter pipelines"));
-        isClosing = true;
+        closeAfterReplies();
     }
 
     @Override
@@ -455,7 +462,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         long pauseNanos = server.pauseDetector().lastPauseEnd(nowNanos);
         if (pauseNanos != lastPauseNanos && !isAbandoned) {
             lastPauseNanos = pauseNanos;
-            isAbandoned = isClosed || server.pauseDetector().hasDisconnected(channel, pauseNanos);
+            isAbandoned = state == State.CLOSED || server.pauseDetector().hasDisconnected(channel, pauseNanos);
             if (isAbandoned) {
                 server.logProblem(host() + ": client disconnected while this node was paused; dropping its commands");
             }
@@ -482,7 +489,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             } catch (CommandException e) {
                 if (HTTP_MARKERS.contains(request.name())) {
                     server.logProblem(host() + ": disconnected: received an HTTP request; use the HTTP port instead");
-                    isClosing = true;
+                    closeAfterReplies();
                     return null;
                 }
                 requests.onRejected(request);
@@ -560,7 +567,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (command.reservedBytes() > 0) {
             requests.onCompleted(command.reservedBytes(), System.nanoTime() - command.startNanos());
         }
-        if (isClosed) {
+        if (state == State.CLOSED) {
             commandTimer.onCompletedAfterClose(command);
             return;
         }
@@ -568,7 +575,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         pipeline.adaptWindow(commandTimer.lastNanos() - command.startNanos());
         pipeline.writeCompleted(command, reply, replies, session);
         if (!isProcessing) {
-            if (requests.hasMore() || waiting != null || isClosing || isDraining) {
+            if (requests.hasMore() || waiting != null || state != State.SERVING || isDraining) {
                 processRequests();
             }
             replies.scheduleFlush();
@@ -586,7 +593,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void push(Reply message) {
-        if (!isClosed && channel.isActive()) {
+        if (state != State.CLOSED && channel.isActive()) {
             replies.push(message, session.protocol());
         }
     }
@@ -646,7 +653,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public boolean isOpen() {
-        return !isClosed;
+        return state != State.CLOSED;
     }
 
     @Override
@@ -656,7 +663,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public boolean isClientConnected() {
-        return !isClosed && !isInputShutDown && !Transport.hasPeerClosed(channel, System.nanoTime());
+        return state != State.CLOSED && !isInputShutDown && !Transport.hasPeerClosed(channel, System.nanoTime());
     }
 
     /** Sets or clears the authenticated user, and adjusts the request size limits. */
@@ -755,7 +762,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         } else {
             LOG.error("closing the connection from {} after an unexpected error", address(), cause);
         }
-        isClosing = true;
+        closeAfterReplies();
         context.close();
     }
 }
