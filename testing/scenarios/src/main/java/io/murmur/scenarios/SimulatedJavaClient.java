@@ -1,6 +1,16 @@
 package io.murmur.scenarios;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.EXPENSIVE_RETRY;
+import static io.murmur.client.internal.connection.CallOptions.PIN_TO_REGION;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_GLOBAL_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.MurmurException;
+import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.connection.RouterEnvironment;
@@ -116,54 +126,40 @@ final class SimulatedJavaClient implements ClientLibrary {
     /** Creates a call with the options that the client's API gives to this kind of request. */
     private PendingCall newCall(RequestFactory factory) {
         ClientRequest request = factory.create(0, 0, 0, null);
-        PendingCall call = switch (request) {
+        return switch (request) {
             case ClientRequest.AtomicUpdate it
-            when it.operation() instanceof AtomicOperation.PermitOperation -> {
-                PendingCall permits = newCall(factory, it.key(), true, true);
-                permits.markPermitRequest();
-                yield permits;
-            }
+            when it.operation() instanceof AtomicOperation.PermitOperation ->
+                newCall(factory, it.key(), WRITE.with(BATCH).with(SHARE_GLOBAL_COORDINATOR));
             case ClientRequest.View it -> {
                 boolean isAwait = it.operation().type().isAwait();
-                PendingCall view = newCall(factory, it.key(), it.isWrite(), isAwait);
-                if (it.isWrite() || isAwait) {
-                    view.shareCoordinator();
-                }
-                yield view;
+                CallOptions options = CallOptions.writeIf(it.isWrite())
+                        .withIf(isAwait, BATCH)
+                        .withIf(it.isWrite() || isAwait, SHARE_COORDINATOR);
+                yield newCall(factory, it.key(), options);
             }
-            case ClientRequest.Commit it -> {
-                PendingCall commit =
-                        newCall(factory, it.steps().getFirst().request().key(), it.commitId() != null, false);
-                commit.markRetryExpensive();
-                if (it.commitId() != null) {
-                    commit.retryUntilDeadline();
-                }
-                yield commit;
-            }
-            case ClientRequest.OneKey it -> newCall(factory, it.key(), it.isWrite(), false);
-            case ClientRequest.Preview it -> newCall(factory, it.key(), false, false);
-            case ClientRequest.AcquireTag it -> newCall(factory, it.key(), false, true);
-            case ClientRequest.GetAll it -> newCall(factory, it.keys().getFirst(), false, true);
-            case ClientRequest.PutAll it -> newCall(factory, it.keys().getFirst(), true, true);
-            case ClientRequest.Clear it -> newCall(factory, Key.of(it.cache(), ""), true, true);
-            case ClientRequest.GetKeys it -> newCall(factory, Key.of(it.cache(), ""), false, true);
+            case ClientRequest.Commit it ->
+                newCall(
+                        factory,
+                        it.steps().getFirst().request().key(),
+                        EXPENSIVE_RETRY.withIf(it.commitId() != null, WRITE.with(RETRY_UNTIL_DEADLINE)));
+            case ClientRequest.OneKey it -> newCall(factory, it.key(), CallOptions.writeIf(it.isWrite()));
+            case ClientRequest.Preview it -> newCall(factory, it.key(), READ);
+            case ClientRequest.AcquireTag it -> newCall(factory, it.key(), READ.with(BATCH));
+            case ClientRequest.GetAll it -> newCall(factory, it.keys().getFirst(), READ.with(BATCH));
+            case ClientRequest.PutAll it -> newCall(factory, it.keys().getFirst(), WRITE.with(BATCH));
+            case ClientRequest.Clear it -> newCall(factory, Key.of(it.cache(), ""), WRITE.with(BATCH));
+            case ClientRequest.GetKeys it -> newCall(factory, Key.of(it.cache(), ""), READ.with(BATCH));
             default -> throw new IllegalArgumentException("no workload sends this request: " + request);
         };
-        // The client pins only LOCAL_SERIAL. The checks need to know the region of the other local levels too.
-        if (request.level() != null && LOCAL_LEVELS.contains(request.level())) {
-            call.pinToRegion();
-        }
-        return call;
     }
 
-    private PendingCall newCall(RequestFactory factory, Key key, boolean isWrite, boolean isBatch) {
+    private PendingCall newCall(RequestFactory factory, Key key, CallOptions options) {
         long deadlineNanos = process.clock().monotonicNanos() + ClusterScenario.CLIENT_TIMEOUT.toNanos();
-        PendingCall call = new PendingCall(key, factory::create, isWrite, isBatch, deadlineNanos);
         Consistency level = factory.create(0, 0, 0, null).level();
-        if (isWrite && level != null && level.isSerial()) {
-            call.markAtomic();
-        }
-        return call;
+        // The client pins only LOCAL_SERIAL. The checks need to know the region of the other local levels too.
+        boolean isLocal = level != null && LOCAL_LEVELS.contains(level);
+        return new PendingCall(
+                key, factory::create, options.atLevel(level).withIf(isLocal, PIN_TO_REGION), deadlineNanos);
     }
 
     /** Runs a task periodically while requests are in flight, until it is cancelled. */

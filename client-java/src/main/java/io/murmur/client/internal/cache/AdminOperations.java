@@ -1,5 +1,9 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.CacheDescription;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.internal.connection.Futures;
@@ -64,8 +68,7 @@ public final class AdminOperations {
                 null,
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.ManageCache(id, epoch, deadline, action, name, settings),
-                isWrite,
-                isWrite,
+                isWrite ? WRITE.with(BATCH) : READ,
                 clock.monotonicNanos() + (isWrite ? MANAGE_TIMEOUT : requestTimeout).toNanos());
         CompletableFuture<T> result = router.observed(
                 operation, isWrite ? name : "*", call.reply().thenApply(reply -> decode.apply(reply, call)));

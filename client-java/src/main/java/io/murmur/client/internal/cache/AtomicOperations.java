@@ -1,5 +1,8 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.NAME_KEY_IN_ERRORS;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.Cache;
 import io.murmur.client.ConditionalResult;
 import io.murmur.client.MurmurException;
@@ -264,10 +267,8 @@ public final class AtomicOperations<K, V> {
                 wireKey,
                 (id, epoch, deadline, origin) -> new ClientRequest.AtomicUpdate(
                         id, epoch, deadline, wireKey, wireChange, options.isTraced(), origin, tags.join(), level),
-                true,
-                false,
+                WRITE.with(NAME_KEY_IN_ERRORS),
                 options);
-        call.nameKeyInErrors();
         return call.after(tags);
     }
 }

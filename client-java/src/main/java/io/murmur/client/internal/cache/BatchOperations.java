@@ -1,5 +1,9 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.BatchResult;
 import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
@@ -70,7 +74,7 @@ public final class BatchOperations<K, V> {
         }
         return merge("getAll", invalid, sendInChunks(items, (chunk, turn) -> {
             PendingCall call = requests.call(
-                            chunk.get(0).wireKey(), request(chunk, options, countsAsAccess), false, true, options)
+                            chunk.get(0).wireKey(), request(chunk, options, countsAsAccess), READ.with(BATCH), options)
                     .after(turn);
             return countsAsAccess ? readCompletely(call, chunk, List.of(), options) : read(call, chunk);
         }));
@@ -151,8 +155,7 @@ public final class BatchOperations<K, V> {
                                     options.isSloppy(),
                                     origin,
                                     tags.join()),
-                            true,
-                            true,
+                            WRITE.with(BATCH),
                             options)
                     .after(CompletableFuture.allOf(tags, turn));
             return submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null)));
@@ -169,7 +172,8 @@ public final class BatchOperations<K, V> {
         items.removeIf(item -> !seen.add(item));
         return merge("deleteAll", invalid, sendInChunks(items, (chunk, turn) -> {
             List<Key> chunkKeys = chunk.stream().map(Item::wireKey).toList();
-            PendingCall call = requests.call(chunkKeys.get(0), deleteRequest(chunkKeys, options), true, true, options)
+            PendingCall call = requests.call(
+                            chunkKeys.get(0), deleteRequest(chunkKeys, options), WRITE.with(BATCH), options)
                     .after(turn);
             return submit(call, chunk, (result, key, done) -> done.put(key, codec.writeResult(result, null)));
         }));

@@ -1,5 +1,9 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.connection.PendingCall;
@@ -102,8 +106,6 @@ public final class BulkOperations {
     }
 
     private PendingCall call(Key key, PendingCall.RequestFactory request, DefaultRequestOptions options) {
-        PendingCall call = requests.call(key, request, true, true, options);
-        call.retryUntilDeadline();
-        return call;
+        return requests.call(key, request, WRITE.with(BATCH).with(RETRY_UNTIL_DEADLINE), options);
     }
 }

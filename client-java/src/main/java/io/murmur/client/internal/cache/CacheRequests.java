@@ -1,8 +1,14 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.RequestTrace;
+import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
@@ -63,19 +69,10 @@ public final class CacheRequests {
     public PendingCall call(
             Key key,
             PendingCall.RequestFactory requestFactory,
-            boolean isWrite,
-            boolean isBatch,
+            CallOptions callOptions,
             DefaultRequestOptions options) {
         long deadline = clock.monotonicNanos() + timeout(options).toNanos();
-        PendingCall call = new PendingCall(key, requestFactory, isWrite, isBatch, deadline);
-        Consistency level = options.wireLevel();
-        if (isWrite && level != null && level.isSerial()) {
-            call.markAtomic();
-        }
-        if (Consistency.LOCAL_SERIAL.equals(level)) {
-            call.pinToRegion();
-        }
-        return call;
+        return new PendingCall(key, requestFactory, callOptions.atLevel(options.wireLevel()), deadline);
     }
 
     /** Returns the options of an atomic operation, with the client's serial level unless they set a level. */
@@ -128,8 +125,7 @@ public final class CacheRequests {
                 TagRecord.key(name, tag),
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.AcquireTag(id, epoch, deadline, name, tag, wireTtl, options.wireLevel()),
-                false,
-                true,
+                READ.with(BATCH),
                 options);
         return send(call)
                 .thenApply(CacheCodec::changed)
@@ -144,10 +140,7 @@ public final class CacheRequests {
         boolean isLocal = Consistency.LOCAL_SERIAL.equals(options.wireLevel());
         PendingCall.RequestFactory request = (id, epoch, deadline, origin) ->
                 new ClientRequest.Transfer(id, epoch, deadline, key, step, body, isLocal);
-        PendingCall call = call(key, request, true, step.isUpload(), options);
-        if (step.isUpload()) {
-            call.retryUntilDeadline();
-        }
+        PendingCall call = call(key, request, WRITE.withIf(step.isUpload(), BATCH.with(RETRY_UNTIL_DEADLINE)), options);
         return submit(
                 "transfer",
                 () -> call,

@@ -1,5 +1,7 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.READ;
+
 import io.murmur.client.MurmurException;
 import io.murmur.client.internal.cache.ComputeQueue.Update;
 import io.murmur.client.internal.options.DefaultRequestOptions;
@@ -67,8 +69,7 @@ public final class ComputeOperations<K, V> {
                 key,
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.Get(id, epoch, deadline, key, serial.wireLevel(), options.isTraced()),
-                false,
-                false,
+                READ,
                 serial));
     }
 

@@ -1,5 +1,10 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.ReadResult;
 import io.murmur.client.TtlResult;
 import io.murmur.client.WriteResult;
@@ -52,8 +57,7 @@ public final class KeyOperations<K, V> {
                             wireKey,
                             (id, epoch, deadline, origin) -> new ClientRequest.Get(
                                     id, epoch, deadline, wireKey, options.wireLevel(), options.isTraced()),
-                            false,
-                            false,
+                            READ,
                             options);
                 },
                 mapper);
@@ -88,8 +92,7 @@ public final class KeyOperations<K, V> {
                                             options.isTraced(),
                                             origin,
                                             tags.join()),
-                                    true,
-                                    false,
+                                    WRITE,
                                     options)
                             .after(tags);
                 },
@@ -112,8 +115,7 @@ public final class KeyOperations<K, V> {
                                     options.isSloppy(),
                                     options.isTraced(),
                                     origin),
-                            true,
-                            false,
+                            WRITE,
                             options);
                 },
                 codec::writeResult);
@@ -125,10 +127,8 @@ public final class KeyOperations<K, V> {
                 record,
                 (id, epoch, deadline, origin) -> new ClientRequest.Delete(
                         id, epoch, deadline, record, options.wireLevel(), false, options.isTraced(), origin),
-                true,
-                false,
+                WRITE.with(ATOMIC),
                 options);
-        call.markAtomic();
         return requests.submit("invalidateTag", () -> call, codec::writeResult);
     }
 
@@ -139,8 +139,7 @@ public final class KeyOperations<K, V> {
                         Key.of(requests.cacheName(), ""),
                         (id, epoch, deadline, origin) -> new ClientRequest.Clear(
                                 id, epoch, deadline, requests.cacheName(), origin, options.wireLevel()),
-                        true,
-                        true,
+                        WRITE.with(BATCH),
                         options),
                 codec::writeResult);
     }
@@ -162,8 +161,7 @@ public final class KeyOperations<K, V> {
                                 options.wireLevel(),
                                 0,
                                 null),
-                        false,
-                        true,
+                        READ.with(BATCH),
                         options),
                 (result, trace) -> CacheCodec.keys(result));
     }

@@ -1,5 +1,10 @@
 package io.murmur.client.internal.cache;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
+import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
@@ -83,7 +88,7 @@ public final class PrefixDeletion {
         String cache = requests.cacheName();
         PendingCall call = call(
                 Key.of(cache, ""),
-                false,
+                READ,
                 (id, epoch, deadline, origin) -> new ClientRequest.GetKeys(
                         id,
                         epoch,
@@ -116,7 +121,7 @@ public final class PrefixDeletion {
     }
 
     private CompletableFuture<Void> delete(List<Key> keys) {
-        PendingCall call = call(keys.get(0), true, BatchOperations.deleteRequest(keys, options));
+        PendingCall call = call(keys.get(0), WRITE, BatchOperations.deleteRequest(keys, options));
         requests.router().submit(call);
         return call.reply().thenAccept(reply -> {
             for (int i = 0; i < keys.size(); i++) {
@@ -127,8 +132,8 @@ public final class PrefixDeletion {
         });
     }
 
-    private PendingCall call(Key routingKey, boolean isWrite, PendingCall.RequestFactory request) {
-        PendingCall call = requests.call(routingKey, request, isWrite, true, options);
+    private PendingCall call(Key routingKey, CallOptions callOptions, PendingCall.RequestFactory request) {
+        PendingCall call = requests.call(routingKey, request, callOptions.with(BATCH), options);
         if (deleted > 0) {
             call.markPartlyApplied();
         }

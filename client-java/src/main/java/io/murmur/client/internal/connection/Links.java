@@ -1,5 +1,11 @@
 package io.murmur.client.internal.connection;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.PIN_TO_REGION;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_GLOBAL_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.AuthenticationException;
 import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
@@ -94,7 +100,7 @@ public final class Links {
      */
     @Nullable
     Link choose(PendingCall call, @Nullable Ring ring, boolean isConcurrent, long nowNanos) {
-        if (ring == null && (call.isWrite() || call.isPinnedToRegion())) {
+        if (ring == null && (call.has(WRITE) || call.has(PIN_TO_REGION))) {
             // A write needs a version, which needs the cluster time that arrives with the first ring.
             return null;
         }
@@ -104,7 +110,7 @@ public final class Links {
         }
         Link best = null;
         int bestRank = Integer.MAX_VALUE;
-        boolean isOrdered = call.prefersFirstReplica() || call.sharesCoordinator();
+        boolean isOrdered = call.has(BATCH) || call.has(SHARE_COORDINATOR);
         boolean mayStick = isConcurrent && !isOrdered && nowNanos - stickySinceNanos < STICKY_NANOS;
         Link sticky = mayStick ? stickyLink : null;
         if (sticky == null) {
@@ -159,17 +165,17 @@ public final class Links {
     }
 
     private boolean mayServe(@Nullable Member node, PendingCall call) {
-        return !call.isPinnedToRegion() || distance(node, call) < REMOTE_RANK;
+        return !call.has(PIN_TO_REGION) || distance(node, call) < REMOTE_RANK;
     }
 
     private int distance(@Nullable Member node, PendingCall call) {
-        if (call.isPermitRequest()) {
+        if (call.has(SHARE_GLOBAL_COORDINATOR)) {
             return 0;
         }
         if (node == null || !node.region().equals(region)) {
             return REMOTE_RANK;
         }
-        return zone == null || call.sharesCoordinator() || zone.equals(node.zone()) ? 0 : 1;
+        return zone == null || call.has(SHARE_COORDINATOR) || zone.equals(node.zone()) ? 0 : 1;
     }
 
     private static @Nullable Member memberOf(Link link, Ring ring) {

@@ -1,5 +1,10 @@
 package io.murmur.client.internal.connection;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.URGENT;
+
 import io.murmur.model.Clock;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +30,13 @@ public final class NodeAffinity {
     }
 
     /** Creates a request for the current node. The router retries it on other nodes until the deadline. */
-    public PendingCall call(PendingCall.RequestFactory request, boolean isWrite, long deadlineNanos) {
+    public PendingCall call(PendingCall.RequestFactory request, CallOptions options, long deadlineNanos) {
         // A node may delay the reply on purpose, so use long attempts, and do not sample the latency.
-        PendingCall call = new PendingCall(null, request, isWrite, true, deadlineNanos);
-        call.shareCoordinator();
-        call.retryUntilDeadline();
-        call.markUrgent();
+        CallOptions all = options.with(BATCH)
+                .with(SHARE_COORDINATOR)
+                .with(RETRY_UNTIL_DEADLINE)
+                .with(URGENT);
+        PendingCall call = new PendingCall(null, request, all, deadlineNanos);
         if (isLeaving) {
             call.avoid(link);
         } else {

@@ -1,5 +1,12 @@
 package io.murmur.client.internal.connection;
 
+import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.EXPENSIVE_RETRY;
+import static io.murmur.client.internal.connection.CallOptions.NAME_KEY_IN_ERRORS;
+import static io.murmur.client.internal.connection.CallOptions.PIN_TO_REGION;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientReply;
@@ -46,16 +53,7 @@ public final class PendingCall {
     private final @Nullable Key key;
 
     private final RequestFactory requestFactory;
-    private final boolean isWrite;
-
-    /** Whether to prefer the key's first replica, which all keys of a batch share, over round-robin selection. */
-    private final boolean prefersFirstReplica;
-
-    private @Nullable Key keyInErrors;
-    private boolean isPinnedToRegion;
-    private boolean retriesUntilDeadline;
-    private boolean isRetryExpensive;
-    private boolean hasOverdueAttempt;
+    private final CallOptions options;
     private final long deadlineNanos;
     private final CompletableFuture<ClientReply> reply = new CompletableFuture<>();
 
@@ -75,6 +73,7 @@ public final class PendingCall {
     private long sentNanos;
     private long lateNanos;
     private int attempts;
+    private boolean hasOverdueAttempt;
 
     /** Whether the value is so large that a slow reply does not suggest a stalled node. */
     private boolean hasLargeValue;
@@ -84,16 +83,6 @@ public final class PendingCall {
 
     /** The end of the current backoff. */
     private long notBeforeNanos;
-
-    /**
-     * Whether this is an atomic operation, for which only the latest attempt's reply counts: an earlier attempt that
-     * changed nothing does not stop a later one from being applied.
-     */
-    private boolean isAtomic;
-
-    private boolean isPermitRequest;
-    private boolean sharesCoordinator;
-    private boolean isUrgent;
 
     /** The link for the first attempt. It is used whenever it is connected, even if the node is suspect. */
     private @Nullable Link preferred;
@@ -113,62 +102,39 @@ public final class PendingCall {
     /** The merged results of the earlier attempts of a multi-key request. */
     private ClientReply.@Nullable Many mergedResults;
 
-    public PendingCall(
-            @Nullable Key key,
-            RequestFactory requestFactory,
-            boolean isWrite,
-            boolean prefersFirstReplica,
-            long deadlineNanos) {
+    public PendingCall(@Nullable Key key, RequestFactory requestFactory, CallOptions options, long deadlineNanos) {
         this.key = key;
         this.requestFactory = requestFactory;
-        this.isWrite = isWrite;
-        this.prefersFirstReplica = prefersFirstReplica;
+        this.options = options;
         this.deadlineNanos = deadlineNanos;
     }
 
     /** Creates a copy of an applied atomic operation, which gets a new id and has the same deadline. */
     public PendingCall repetition() {
         // Use the long attempt timeout of a batch, or a slow cluster would cause a retry of every repetition.
-        PendingCall copy = new PendingCall(key, requestFactory, true, true, deadlineNanos);
+        CallOptions repeated = WRITE.with(ATOMIC).with(BATCH).withIf(has(PIN_TO_REGION), PIN_TO_REGION);
+        PendingCall copy = new PendingCall(key, requestFactory, repeated, deadlineNanos);
         copy.prefer(lastLink);
-        copy.markAtomic();
         copy.markPartlyApplied();
-        copy.isPinnedToRegion = isPinnedToRegion;
         return copy;
     }
 
-    /** Creates a follow-up request for the remaining keys, with the same routing and the same deadline. */
+    /** Creates a follow-up request for the remaining keys, with the same options and the same deadline. */
     public PendingCall continuation(RequestFactory rest) {
-        PendingCall next = new PendingCall(key, rest, isWrite, prefersFirstReplica, deadlineNanos);
-        next.isPinnedToRegion = isPinnedToRegion;
-        return next;
+        return new PendingCall(key, rest, options, deadlineNanos);
     }
 
-    /** Keeps all attempts in the client's region. Another region would not detect a retry, and apply it again. */
-    public void pinToRegion() {
-        isPinnedToRegion = true;
-    }
-
-    boolean isPinnedToRegion() {
-        return isPinnedToRegion;
-    }
-
-    /** Makes a node's rejection name the key, because the reason may be the value that is stored there. */
-    public void nameKeyInErrors() {
-        keyInErrors = key;
+    boolean has(CallOptions option) {
+        return options.has(option);
     }
 
     /** Returns the key that a node's rejection names, if any. */
     public @Nullable Key keyInErrors() {
-        return keyInErrors;
+        return has(NAME_KEY_IN_ERRORS) ? key : null;
     }
 
     public @Nullable Key key() {
         return key;
-    }
-
-    boolean prefersFirstReplica() {
-        return prefersFirstReplica;
     }
 
     /** Returns the future that completes with the final reply. */
@@ -195,59 +161,9 @@ public final class PendingCall {
         return future;
     }
 
-    public void markAtomic() {
-        isAtomic = true;
-    }
-
-    /**
-     * Marks a request of a lock, semaphore or rate limiter. It {@linkplain #shareCoordinator shares its coordinator}
-     * with the clients of all regions.
-     */
-    public void markPermitRequest() {
-        isPermitRequest = true;
-        shareCoordinator();
-    }
-
-    boolean isPermitRequest() {
-        return isPermitRequest;
-    }
-
-    /**
-     * Prefers the key's first replica in the client's region, regardless of the zone, so that all clients use the same
-     * coordinator. The latency is not sampled, because the node may delay the reply on purpose.
-     */
-    public void shareCoordinator() {
-        sharesCoordinator = true;
-    }
-
-    boolean sharesCoordinator() {
-        return sharesCoordinator;
-    }
-
-    /** Exempts this write from the retry budget, and also retries it if a node reports an overload. */
-    public void retryUntilDeadline() {
-        retriesUntilDeadline = true;
-    }
-
-    boolean retriesUntilDeadline() {
-        return retriesUntilDeadline;
-    }
-
-    /**
-     * Marks a request whose attempts wait for each other's locks, so that retrying slow ones would keep overloaded nodes
-     * from recovering. Such a retry happens late, at most once, and is never exempt from the retry budget.
-     */
-    public void markRetryExpensive() {
-        isRetryExpensive = true;
-    }
-
-    boolean isRetryExpensive() {
-        return isRetryExpensive;
-    }
-
     /** Returns whether the request may be sent again while its latest attempt is still in flight. */
     boolean mayOvertakeAttempt() {
-        return !(isRetryExpensive && hasOverdueAttempt);
+        return !(has(EXPENSIVE_RETRY) && hasOverdueAttempt);
     }
 
     void markAttemptOverdue() {
@@ -256,20 +172,7 @@ public final class PendingCall {
 
     /** Returns whether an attempt gets a share of the timeout, instead of a multiple of the usual latency. */
     boolean hasLongAttempts() {
-        return prefersFirstReplica || isRetryExpensive;
-    }
-
-    /** Lets this request exceed the client's in-flight limit. */
-    public void markUrgent() {
-        isUrgent = true;
-    }
-
-    boolean isUrgent() {
-        return isUrgent;
-    }
-
-    boolean isAtomic() {
-        return isAtomic;
+        return has(BATCH) || has(EXPENSIVE_RETRY);
     }
 
     /** Asks for the first attempt to use the given link; null leaves the choice to the router. */
@@ -290,7 +193,7 @@ public final class PendingCall {
 
     /** Returns whether this is a write whose version has yet to be chosen. */
     boolean needsVersion() {
-        return isWrite && writeAttempts == null;
+        return has(WRITE) && writeAttempts == null;
     }
 
     void assignVersion(WriteAttempts chosen) {
@@ -355,7 +258,7 @@ public final class PendingCall {
         boolean hasFailed = (received instanceof ClientReply.One one && one.result() instanceof ClientReply.Failed)
                 || (received instanceof ClientReply.Many many
                         && many.results().stream().anyMatch(ClientReply.Failed.class::isInstance));
-        return hasFailed || isAtomic ? null : received;
+        return hasFailed || has(ATOMIC) ? null : received;
     }
 
     /** Returns whether the write was superseded, and its next attempt gets a higher version. */
@@ -494,10 +397,6 @@ public final class PendingCall {
         return state == State.DONE;
     }
 
-    boolean isWrite() {
-        return isWrite;
-    }
-
     /** Records that an earlier request of the operation has changed data, so a failure has an unknown effect. */
     public void markPartlyApplied() {
         isPartlyApplied = true;
@@ -505,7 +404,7 @@ public final class PendingCall {
 
     /** Records that an attempt may have taken effect. Does nothing for reads. */
     void markOutcomeUnknown() {
-        mayHaveHappened |= isWrite;
+        mayHaveHappened |= has(WRITE);
     }
 
     public Effect effect() {

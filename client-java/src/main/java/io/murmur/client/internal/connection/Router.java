@@ -1,5 +1,14 @@
 package io.murmur.client.internal.connection;
 
+import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
+import static io.murmur.client.internal.connection.CallOptions.EXPENSIVE_RETRY;
+import static io.murmur.client.internal.connection.CallOptions.PIN_TO_REGION;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.URGENT;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
@@ -218,7 +227,7 @@ public final class Router implements Link.Listener {
             return;
         }
         call.markCounted();
-        if (pending.incrementAndGet() > maxInFlight && !call.isUrgent()) {
+        if (pending.incrementAndGet() > maxInFlight && !call.has(URGENT)) {
             fail(
                     call,
                     new OverloadedException(
@@ -277,16 +286,16 @@ public final class Router implements Link.Listener {
             fail(
                     call,
                     links.unreachable(
-                            "no node" + (call.isPinnedToRegion() ? " of region '" + links.region() + "'" : "")
+                            "no node" + (call.has(PIN_TO_REGION) ? " of region '" + links.region() + "'" : "")
                                     + " could be reached in time",
                             call.effect()));
         } else {
             Ring ring = known.ring();
             if (call.needsVersion() && ring != null) {
-                Version version = call.isAtomic() ? versions.nextOperationId(now) : versions.nextCellVersion(now);
+                Version version = call.has(ATOMIC) ? versions.nextOperationId(now) : versions.nextCellVersion(now);
                 IdempotencyKey origin = new IdempotencyKey(version, now, false, versions.clientId(ring));
                 call.assignVersion(
-                        new WriteAttempts(origin, call.isAtomic(), versions.restamper(clock::monotonicNanos)));
+                        new WriteAttempts(origin, call.has(ATOMIC), versions.restamper(clock::monotonicNanos)));
             }
             Link link = links.choose(call, known.ring(), pending.get() > 1, now);
             call.setSendBufferFull(
@@ -344,7 +353,7 @@ public final class Router implements Link.Listener {
         if (call.isDone()) {
             return;
         }
-        if (call.id() % SAMPLE_ONE_IN == 0 && !call.sharesCoordinator() && !isLongPoll(reply)) {
+        if (call.id() % SAMPLE_ONE_IN == 0 && !call.has(SHARE_COORDINATOR) && !isLongPoll(reply)) {
             latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
         }
         ClientReply combined = call.onReply(reply);
@@ -396,7 +405,7 @@ public final class Router implements Link.Listener {
 
     /** Returns whether the failure of one key determines how a multi-key request continues. */
     private static boolean decidesRetry(PendingCall call, Failure failure) {
-        if (call.retriesUntilDeadline()) {
+        if (call.has(RETRY_UNTIL_DEADLINE)) {
             return RetryBackoff.nanos(call.attempts(), failure) != RetryBackoff.NEVER;
         }
         // An oversized reply is also reported as overloaded, and a retry would fail the same way.
@@ -415,7 +424,7 @@ public final class Router implements Link.Listener {
         }
         // After the cluster time has moved forward, a new write looks so old that its deadline seems to have passed.
         boolean mayBeBehind =
-                call.isWrite() && failure instanceof Failure.Timeout && failure.effect() == Failure.Effect.NONE;
+                call.has(WRITE) && failure instanceof Failure.Timeout && failure.effect() == Failure.Effect.NONE;
         if (isDrift || mayBeBehind) {
             if (call.discardUnusedVersion() && isDrift) {
                 versions.reset();
@@ -426,7 +435,8 @@ public final class Router implements Link.Listener {
         boolean isCheap = isDrift || failure instanceof Failure.Unavailable || failure instanceof Failure.StaleRing;
         // A retry without enough time for a reply would only turn a known outcome into an unknown one.
         if (backoffNanos == RetryBackoff.NEVER
-                || !mayRetry(call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap || call.retriesUntilDeadline())) {
+                || !mayRetry(
+                        call, backoffNanos + RetryBackoff.FIRST_NANOS, isCheap || call.has(RETRY_UNTIL_DEADLINE))) {
             complete(call, reported);
         } else if (backoffNanos == 0) {
             route(call);
@@ -554,8 +564,7 @@ public final class Router implements Link.Listener {
         return new PendingCall(
                 null,
                 (id, epoch, deadline, origin) -> new ClientRequest.GetRing(id, epoch, deadline),
-                false,
-                false,
+                READ,
                 deadlineNanos);
     }
 
@@ -563,7 +572,7 @@ public final class Router implements Link.Listener {
         call.markOutcomeUnknown();
         ClientReply failure = call.lastFailure();
         // A node that replies to other requests may just be overloaded, so the retry budget applies.
-        boolean isFree = link.isSilentSince(call) || (call.retriesUntilDeadline() && !call.isRetryExpensive());
+        boolean isFree = link.isSilentSince(call) || (call.has(RETRY_UNTIL_DEADLINE) && !call.has(EXPENSIVE_RETRY));
         if (call.isDone()) {
             link.markOverdue(call);
         } else if (call.mayOvertakeAttempt() && !wouldCompete(call, now) && mayRetry(call, 0, isFree)) {
@@ -593,7 +602,7 @@ public final class Router implements Link.Listener {
      * rounds of both attempts would preempt each other.
      */
     private boolean wouldCompete(PendingCall call, long now) {
-        return call.isWrite()
+        return call.has(WRITE)
                 && call.nanosSinceSent(now) < Math.min(MAX_SLOW_WRITE_NANOS, call.nanosLeft(now))
                 && links.connected() > 1
                 && links.all().stream().filter(link -> link.isSlow(now)).count() >= links.connected();

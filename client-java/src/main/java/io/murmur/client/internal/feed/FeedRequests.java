@@ -1,5 +1,8 @@
 package io.murmur.client.internal.feed;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+
 import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
 import io.murmur.client.ConsistencyLevel;
@@ -65,7 +68,7 @@ public final class FeedRequests {
     private ClientReply.Result send(boolean readsJournal, PendingCall.RequestFactory request) {
         cache.checkBlockingAllowed();
         PendingCall call = cache.requests()
-                .call(Key.of(cache.name(), cache.name()), request, false, true, DefaultRequestOptions.DEFAULTS);
+                .call(Key.of(cache.name(), cache.name()), request, READ.with(BATCH), DefaultRequestOptions.DEFAULTS);
         call.prefer(readsJournal ? journalLink : null);
         return Futures.await(cache.requests().submit("changes", () -> call, (result, trace) -> {
             if (readsJournal) {

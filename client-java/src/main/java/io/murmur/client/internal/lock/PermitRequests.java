@@ -1,5 +1,11 @@
 package io.murmur.client.internal.lock;
 
+import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_GLOBAL_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.URGENT;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.internal.connection.Futures;
@@ -82,21 +88,16 @@ final class PermitRequests {
     CompletableFuture<Reply.Decided> send(Key key, PermitOperation operation, long maxTimeoutNanos) {
         long pollNanos =
                 operation instanceof AcquireLease acquire ? TimeUnit.MILLISECONDS.toNanos(acquire.waitMillis()) : 0;
+        // A busy client must keep its leases, and free the locks that others wait for.
+        boolean isUrgent = operation instanceof RenewLease
+                || operation instanceof ReleaseLease
+                || operation instanceof DowngradeLease;
         PendingCall call = new PendingCall(
                 key,
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.AtomicUpdate(id, epoch, deadline, key, operation, false, origin),
-                true,
-                true,
+                WRITE.with(BATCH).with(ATOMIC).with(SHARE_GLOBAL_COORDINATOR).withIf(isUrgent, URGENT),
                 nowNanos() + Math.min(timeoutNanos, maxTimeoutNanos) + POLL_TIMEOUT_FACTOR * pollNanos);
-        call.markAtomic();
-        call.markPermitRequest();
-        if (operation instanceof RenewLease
-                || operation instanceof ReleaseLease
-                || operation instanceof DowngradeLease) {
-            // Otherwise a busy client would lose its leases, and could not free the locks that others wait for.
-            call.markUrgent();
-        }
         CompletableFuture<Reply.Decided> decided = call.reply().thenApply(reply -> {
             ClientReply.Result result = ((ClientReply.One) reply).result();
             if (result instanceof ClientReply.Failed failed) {

@@ -1,5 +1,8 @@
 package io.murmur.client.internal.near;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.connection.Link;
 import io.murmur.client.internal.connection.PendingCall;
@@ -67,8 +70,7 @@ final class InvalidationPoller {
         PendingCall call = new PendingCall(
                 routingKey,
                 (id, epoch, deadline, origin) -> copies.request(id, epoch, deadline),
-                false,
-                true,
+                READ.with(BATCH),
                 sentNanos + TIMEOUT_NANOS);
         call.prefer(previous);
         call.reply().whenComplete((reply, failure) -> {

@@ -1,5 +1,8 @@
 package io.murmur.client.internal.topic;
 
+import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
@@ -120,10 +123,9 @@ final class TopicPublisher {
         PendingCall call = affinity.call(
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.Publish(id, epoch, deadline, secret, first, messages),
-                true,
+                // The next batch must follow on the node that has accepted this one, or it could overtake it.
+                WRITE.with(ATOMIC),
                 deadlineNanos);
-        // The next batch must follow on the node that has accepted this one, or it could overtake it.
-        call.markAtomic();
         if (mayBePublished) {
             call.markPartlyApplied();
         }

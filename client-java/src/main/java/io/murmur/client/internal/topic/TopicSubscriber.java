@@ -1,5 +1,8 @@
 package io.murmur.client.internal.topic;
 
+import static io.murmur.client.internal.connection.CallOptions.ATOMIC;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+
 import io.murmur.client.ConnectionException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
@@ -120,10 +123,9 @@ final class TopicSubscriber {
         PendingCall call = affinity.call(
                 (id, epoch, deadline, origin) -> new ClientRequest.Subscribe(
                         id, epoch, deadline, change.session(), change.removed(), change.added()),
-                false,
+                // Each attempt may start a session, and the polls must go to the node of the reply that counts.
+                READ.with(ATOMIC),
                 clock.monotonicNanos() + timeoutNanos);
-        // Each attempt may start a session, and the polls must go to the node of the reply that counts.
-        call.markAtomic();
         PubSubCalls.submit(router, call, Deliveries.class, (result, failure) -> {
             if (isStart && failure == null) {
                 affinity.follow(call);
@@ -162,7 +164,7 @@ final class TopicSubscriber {
         PendingCall call = affinity.call(
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.GetMessages(id, epoch, deadline, poll.session(), poll.position()),
-                false,
+                READ,
                 clock.monotonicNanos() + Math.max(timeoutNanos, MIN_POLL_TIMEOUT_NANOS));
         PubSubCalls.submit(router, call, Deliveries.class, (result, failure) -> {
             state.onResult(poll, result);

@@ -1,9 +1,17 @@
 package io.murmur.client.internal.transaction;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.EXPENSIVE_RETRY;
+import static io.murmur.client.internal.connection.CallOptions.READ;
+import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.WRITE;
+
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
+import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
@@ -71,7 +79,7 @@ final class TransactionRequests {
     Result get(Key key) {
         PendingCall.RequestFactory get =
                 (id, epoch, deadline, origin) -> new ClientRequest.Get(id, epoch, deadline, key, readLevel);
-        return Futures.await(requests.send(requests.call(key, get, false, false, options)));
+        return Futures.await(requests.send(requests.call(key, get, READ, options)));
     }
 
     /** Returns the result of a {@link ClientRequest.Preview}, which is a failure if a view's operation is invalid. */
@@ -81,11 +89,9 @@ final class TransactionRequests {
                 last.key(),
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.Preview(id, epoch, deadline, operations, readLevel, copyId, omittedWrites),
-                false,
-                operations.size() > MAX_QUICK_OPERATIONS,
+                // One node keeps the copy, and caches the pages that the commit needs.
+                READ.with(SHARE_COORDINATOR).withIf(operations.size() > MAX_QUICK_OPERATIONS, BATCH),
                 options);
-        // One node keeps the copy, and caches the pages that the commit needs.
-        call.shareCoordinator();
         requests.router().submit(call);
         Result result = CacheCodec.one(Futures.await(call.reply())).result();
         boolean isInvalid = last instanceof ClientRequest.View
@@ -101,21 +107,16 @@ final class TransactionRequests {
     @Nullable
     OneKey commit(List<Step> steps, @Nullable CommitId commitId) {
         Key shared = ticket.key() != null ? ticket.key() : firstViewKey(steps);
+        CallOptions callOptions = EXPENSIVE_RETRY
+                .withIf(commitId != null, WRITE.with(RETRY_UNTIL_DEADLINE))
+                // The commits for a busy key form batches at one node.
+                .withIf(shared != null, SHARE_COORDINATOR);
         PendingCall call = requests.call(
                 shared != null ? shared : steps.get(0).request().key(),
                 (id, epoch, deadline, origin) ->
                         new ClientRequest.Commit(id, epoch, deadline, steps, level, commitId, origin),
-                commitId != null,
-                false,
+                callOptions,
                 options);
-        call.markRetryExpensive();
-        if (shared != null) {
-            // The commits for a busy key form batches at one node.
-            call.shareCoordinator();
-        }
-        if (commitId != null) {
-            call.retryUntilDeadline();
-        }
         return Futures.await(requests.send(call)) instanceof ClientReply.Conflict conflict
                 ? steps.get(conflict.step()).request()
                 : null;

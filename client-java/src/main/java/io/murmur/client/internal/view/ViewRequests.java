@@ -1,5 +1,9 @@
 package io.murmur.client.internal.view;
 
+import static io.murmur.client.internal.connection.CallOptions.BATCH;
+import static io.murmur.client.internal.connection.CallOptions.NAME_KEY_IN_ERRORS;
+import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
@@ -7,6 +11,7 @@ import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.cache.ClientScope;
 import io.murmur.client.internal.cache.ComputeQueue;
+import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.CallerExecutor;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.PendingCall;
@@ -349,18 +354,16 @@ public final class ViewRequests {
                 || isBatchPop
                 || type.isCombination()
                 || ViewElement.totalBytes(operation.elements()) > MessageCodec.MAX_UNCHUNKED_BYTES;
-        PendingCall call = requests.call(
+        CallOptions callOptions = CallOptions.writeIf(type.isWrite())
+                .with(NAME_KEY_IN_ERRORS)
+                .withIf(mayBeSlow, BATCH)
+                .withIf(type.isWrite() || type.isAwait(), SHARE_COORDINATOR);
+        return requests.call(
                 key,
                 (id, epoch, deadline, origin) -> new ClientRequest.View(
                         id, epoch, deadline, key, operation, options.wireTtl(), options.wireLevel(), origin),
-                type.isWrite(),
-                mayBeSlow,
+                callOptions,
                 options);
-        call.nameKeyInErrors();
-        if (type.isWrite() || type.isAwait()) {
-            call.shareCoordinator();
-        }
-        return call;
     }
 
     private static List<ViewElement> checkSize(List<ViewElement> elements) {
