@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that the classes, messages, invariants and mutants named in the documentation match the code. */
+/** Verifies that the classes, messages and invariants named in the documentation match the code. */
 class DocumentsTest {
 
     private static String page(String name) throws IOException {
@@ -49,18 +49,6 @@ class DocumentsTest {
                 ? Arrays.stream(type.getPermittedSubclasses()).flatMap(DocumentsTest::messages)
                 : Stream.of(
                         type.getCanonicalName().substring(type.getPackageName().length() + 1));
-    }
-
-    @Test
-    void invariantsPageListsEveryMutant() throws IOException, ClassNotFoundException {
-        Object[] mutants = Class.forName("io.murmur.scenarios.Mutant").getEnumConstants();
-        Set<String> mutantNames = Arrays.stream(mutants)
-                .map(Object::toString)
-                .filter(mutant -> !mutant.equals("NONE"))
-                .collect(Collectors.toCollection(TreeSet::new));
-
-        assertThat(findAll(Pattern.compile("\\b[A-Z]+(?:_[A-Z]+)+\\b"), page("internals/invariants.md")))
-                .isEqualTo(mutantNames);
     }
 
     @Test

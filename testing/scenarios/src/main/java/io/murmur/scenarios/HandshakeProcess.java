@@ -57,7 +57,7 @@ final class HandshakeProcess implements SimulatedProcess {
 
     private final NodeEnvironment environment;
     private final Plan plan;
-    private final Mutant mutant;
+    private final Mutation mutation;
     private final NodeId self;
     private final GenerationHistory generations;
     private final Membership membership;
@@ -74,7 +74,7 @@ final class HandshakeProcess implements SimulatedProcess {
     HandshakeProcess(NodeEnvironment environment, Plan plan, Mutant mutant) throws IOException {
         this.environment = environment;
         this.plan = plan;
-        this.mutant = mutant.unlessDisabled();
+        this.mutation = mutant.mutation();
         this.self = plan.self().id();
         this.generations =
                 GenerationHistory.start(environment.disk(), environment.clock().wallMillis());
@@ -269,7 +269,7 @@ final class HandshakeProcess implements SimulatedProcess {
 
     private boolean isOtherCluster(@Nullable ClusterId cluster) {
         Ring ring = membership.ring();
-        return !mutant.acceptsAnyCluster() && ring != null && cluster != null && !ring.belongsTo(cluster);
+        return !mutation.acceptsAnyCluster() && ring != null && cluster != null && !ring.belongsTo(cluster);
     }
 
     private void onHello(NodeId machine, Handshake.Hello hello) {
@@ -280,7 +280,7 @@ final class HandshakeProcess implements SimulatedProcess {
             return;
         }
         IdentityVerifier.Verdict verdict =
-                mutant.mutateVerdict(membership.identities().verifier(node, claim));
+                mutation.mutateVerdict(membership.identities().verifier(node, claim));
         switch (verdict) {
             case HOLDER -> {
                 if (!node.equals(self)) {
@@ -297,7 +297,8 @@ final class HandshakeProcess implements SimulatedProcess {
     private void dispatch(NodeId from, Message message) {
         switch (message) {
             case GossipMessage gossip -> membership.receive(from, gossip);
-            case RingMessage ringMessage -> membership.receive(from, mutant.mutateRingMessage(ringMessage, cluster()));
+            case RingMessage ringMessage ->
+                membership.receive(from, mutation.mutateRingMessage(ringMessage, cluster()));
             default -> throw new IllegalStateException("unexpected message: " + message);
         }
     }

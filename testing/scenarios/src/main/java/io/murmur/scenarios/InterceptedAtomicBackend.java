@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  *
  * @param gate receives each internal request or step, and the task that sends it
  */
-record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer<Object, Runnable> gate)
+record InterceptedAtomicBackend(AtomicBackend cluster, Mutation mutation, BiConsumer<Object, Runnable> gate)
         implements AtomicBackend {
     @Override
     public Ring ring() {
-        return mutant.mutatePageRing(cluster.ring());
+        return mutation.mutatePageRing(cluster.ring());
     }
 
     @Override
@@ -44,7 +44,7 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
 
     @Override
     public void call(Key key, ClientRequest request, WaitRecorder waits, Consumer<ClientReply> callback) {
-        gate.accept(request, () -> cluster.call(key, mutant.mutatePageRequest(request), waits, callback));
+        gate.accept(request, () -> cluster.call(key, mutation.mutatePageRequest(request), waits, callback));
     }
 
     @Override
@@ -60,9 +60,9 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                 step,
                 () -> cluster.step(
                         key,
-                        mutant.mutatePageStepLevel(step, level),
+                        mutation.mutatePageStepLevel(step, level),
                         deadlineNanos,
-                        (UpdateFunction<R>) mutant.mutateStep(step),
+                        (UpdateFunction<R>) mutation.mutateStep(step),
                         waits,
                         callback));
     }
@@ -80,16 +80,16 @@ record InterceptedAtomicBackend(AtomicBackend cluster, Mutant mutant, BiConsumer
                         it.requester(),
                         // Only the sweeper changes keys at this level.
                         it.level().equals(Consistency.EACH_QUORUM)
-                                ? mutant.mutateSweeperChange(it.function())
-                                : mutant.mutatePagedChange(it.function()));
+                                ? mutation.mutateSweeperChange(it.function())
+                                : mutation.mutatePagedChange(it.function()));
             case AtomicRequest.Transaction<R> it ->
                 new AtomicRequest.Transaction<>(
                         it.keys(),
                         it.level(),
                         it.sinceNanos(),
                         it.deadlineNanos(),
-                        mutant.mutateRequester(it.requester()),
-                        mutant.mutateTransaction(it.function()));
+                        mutation.mutateRequester(it.requester()),
+                        mutation.mutateTransaction(it.function()));
         };
         cluster.submit(mutated, callerLoop, callback);
     }

@@ -12,14 +12,14 @@ import io.murmur.quorum.transaction.TransactionRouter;
 import java.util.function.Consumer;
 
 /** Applies a mutant to a shard's requests for tag records, and to the single-key steps and hints of transactions. */
-record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) implements TransactionRouter {
+record InterceptedTransactionRouter(TransactionRouter router, Mutation mutation) implements TransactionRouter {
 
     @Override
     @SuppressWarnings("unchecked") // A mutant replaces a step with one of the same result type.
     public <R> void submit(Key key, AtomicRequest<R> request, Consumer<CasOutcome<R>> callback) {
         if (request instanceof AtomicRequest.OneKey<R> it) {
-            Key target = mutant.mutateStepKey(key, it.function());
-            UpdateFunction<R> step = (UpdateFunction<R>) mutant.mutateStep(it.function());
+            Key target = mutation.mutateStepKey(key, it.function());
+            UpdateFunction<R> step = (UpdateFunction<R>) mutation.mutateStep(it.function());
             router.submit(
                     target,
                     new AtomicRequest.OneKey<>(
@@ -32,12 +32,12 @@ record InterceptedTransactionRouter(TransactionRouter router, Mutant mutant) imp
 
     @Override
     public void route(Key key, ClientRequest request, Consumer<ClientReply> callback) {
-        mutant.mutateTagRouter(router).route(key, request, callback);
+        mutation.mutateTagRouter(router).route(key, request, callback);
     }
 
     @Override
     public void storeHint(NodeId target, Key key, Cell cell) {
-        if (mutant.hintsFinalValues()) {
+        if (mutation.hintsFinalValues()) {
             router.storeHint(target, key, cell);
         }
     }

@@ -114,7 +114,7 @@ final class MurmurProcess implements SimulatedProcess {
             new PageSettings(TreeShape.TINY, 6_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8));
 
     private final NodeEnvironment environment;
-    private final Mutant mutant;
+    private final Mutation mutation;
     private final InstalledBuilds.Build build;
     private final SimulationProfile profile;
     private final Caches caches;
@@ -173,11 +173,11 @@ final class MurmurProcess implements SimulatedProcess {
         if (plan == null) {
             caches.adoptInternalCaches(given.ring().get());
         }
-        this.mutant = mutant.unlessDisabled();
-        this.quorumCaches = this.mutant.mutateCaches(caches);
+        this.mutation = mutant.mutation();
+        this.quorumCaches = mutation.mutateCaches(caches);
         this.plan = plan;
         this.environment =
-                this.mutant.mutateEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);
+                mutation.mutateEnvironment(given.withNetwork((to, message) -> send(given, to, message)), this);
         this.maxCatchUpDelayMillis = plan != null && environment.random().nextInt(3) == 0 ? 8_000 : 20;
         this.isPurgedOften = environment.random().nextInt(4) == 0;
         this.syncBytesPerSecond = 20_000L + environment.random().nextInt(500_000);
@@ -186,7 +186,7 @@ final class MurmurProcess implements SimulatedProcess {
         this.shards = mutant == Mutant.NONE ? randomShards : 1;
         this.engine = Engine.open(settings(), environment(), new MutantInterception(), new RingListener());
         requireNoDamage(engine.store());
-        this.mutant.onOpen(engine.store());
+        mutation.onOpen(engine.store());
         boolean isRegional = profile == SimulationProfile.REGIONAL;
         this.calls = new AtomicCalls(
                 engine,
@@ -194,10 +194,10 @@ final class MurmurProcess implements SimulatedProcess {
                 profile == SimulationProfile.YOUNG_MARKS
                         || (isRegional && environment.random().nextBoolean()),
                 isRegional);
-        this.transactionInbox = profile == SimulationProfile.LOST_LOCKS && this.mutant == Mutant.NONE
+        this.transactionInbox = profile == SimulationProfile.LOST_LOCKS && mutation == Mutation.NONE
                 ? new TransactionInbox.LosingLocks(
                         engine, environment, environment.random().nextDouble())
-                : this.mutant.newInbox(engine, environment);
+                : mutation.newInbox(engine, environment);
         this.clientCache = new SimulatedClientCache(engine, environment);
         engine.start(member -> new EndpointAttributes(
                 member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "simulated", build.versions()));
@@ -241,7 +241,7 @@ final class MurmurProcess implements SimulatedProcess {
     /** Runs the request of a client whose connection the node can observe, like that of a Redis client. */
     void call(ClientRequest request, Requester requester, Consumer<ClientReply> callback) {
         engine.call(
-                mutant.mutateClientRequest(request, environment),
+                mutation.mutateClientRequest(request, environment),
                 monotonicNanos(),
                 requester,
                 environment.shard(),
@@ -259,7 +259,7 @@ final class MurmurProcess implements SimulatedProcess {
 
     private EngineEnvironment environment() {
         Liveness liveness = node ->
-                mutant.ignoresNetworkPartitions() || (environment.liveness().isAlive(node) && !isConvicted(node));
+                mutation.ignoresNetworkPartitions() || (environment.liveness().isAlive(node) && !isConvicted(node));
         return new EngineEnvironment(
                 environment.clock(),
                 environment.disk(),
@@ -310,7 +310,7 @@ final class MurmurProcess implements SimulatedProcess {
 
         @Override
         public Timers timers() {
-            return mutant.mutateTimers(loop.timers());
+            return mutation.mutateTimers(loop.timers());
         }
     }
 
@@ -326,7 +326,7 @@ final class MurmurProcess implements SimulatedProcess {
 
     @Override
     public void connected(NodeId node) {
-        if (plan != null && mutant.noticesReconnection(node)) {
+        if (plan != null && mutation.noticesReconnection(node)) {
             environment.control().execute(() -> engine.connected(node));
         }
     }
@@ -336,7 +336,7 @@ final class MurmurProcess implements SimulatedProcess {
                 message instanceof PeerReply reply ? pendingRequests.remove(new RequestId(to, reply.id())) : null;
         if (request != null && message instanceof PeerReply reply) {
             Storage storage = engine.store().shard(engine.shardOf(request.key()).index());
-            mutant.mutatePeerReply(
+            mutation.mutatePeerReply(
                     request, reply, storage, altered -> given.network().send(to, altered));
         } else {
             given.network().send(to, message);
@@ -348,7 +348,7 @@ final class MurmurProcess implements SimulatedProcess {
         if (!hasStarted) {
             hasStarted = true;
             for (EngineShard shard : engine.shards()) {
-                mutant.onStart(engine.store().purgeBoundaries(shard.index()), profile.purgeAfter(), environment);
+                mutation.onStart(engine.store().purgeBoundaries(shard.index()), profile.purgeAfter(), environment);
             }
         }
     }
@@ -364,49 +364,49 @@ final class MurmurProcess implements SimulatedProcess {
 
         @Override
         public Clock clock(Clock clock) {
-            return mutant.mutateClock(clock, environment.clock());
+            return mutation.mutateClock(clock, environment.clock());
         }
 
         @Override
         public Storage storage(Storage storage) {
-            return new ArrivalOrderCheck(mutant.mutateStorage(
+            return new ArrivalOrderCheck(mutation.mutateStorage(
                     storage, slot -> engine.store().purgeBoundaries(0).of(slot)));
         }
 
         @Override
         public RingSource rings(RingSource rings) {
-            return mutant.mutateRings(rings, () -> currentRequest);
+            return mutation.mutateRings(rings, () -> currentRequest);
         }
 
         @Override
         public TransactionRouter router(TransactionRouter router) {
-            return new InterceptedTransactionRouter(router, mutant);
+            return new InterceptedTransactionRouter(router, mutation);
         }
 
         @Override
         public CleanupSteps cleanup(CleanupSteps steps) {
-            return mutant.mutateCleanup(steps);
+            return mutation.mutateCleanup(steps);
         }
 
         @Override
         public PaxosPromises promises(PaxosPromises promises) {
-            return mutant.mutatePromises(promises);
+            return mutation.mutatePromises(promises);
         }
 
         @Override
         public Hints hints(Hints hints) {
-            return mutant.mutateHints(profile.hints(hints));
+            return mutation.mutateHints(profile.hints(hints));
         }
 
         @Override
         public CellObserver observer(CellObserver observer) {
-            return mutant.mutateObserver(observer);
+            return mutation.mutateObserver(observer);
         }
 
         /** Delays each catch-up at random, so that even nearly empty partitions take a while to move. */
         @Override
         public PartitionSyncs syncs(PartitionSyncs syncs) {
-            return mutant.mutateSyncs(
+            return mutation.mutateSyncs(
                     (int partition, Consumer<@Nullable String> callback) -> {
                         DelayedCatchUp delayed = new DelayedCatchUp();
                         environment
@@ -434,22 +434,22 @@ final class MurmurProcess implements SimulatedProcess {
 
         @Override
         public CellObserver reportObserver(CellObserver observer) {
-            return mutant.mutateReportObserver(observer);
+            return mutation.mutateReportObserver(observer);
         }
 
         @Override
         public CellObserver lastChangeObserver(CellObserver observer) {
-            return mutant.mutateLastChangeObserver(observer);
+            return mutation.mutateLastChangeObserver(observer);
         }
 
         @Override
         public CellObserver sweepObserver(CellObserver observer) {
-            return mutant.mutateSweepObserver(observer);
+            return mutation.mutateSweepObserver(observer);
         }
 
         @Override
         public AtomicBackend pageCluster(AtomicBackend cluster) {
-            return new InterceptedAtomicBackend(cluster, mutant, (request, send) -> pageGate.accept(request, send));
+            return new InterceptedAtomicBackend(cluster, mutation, (request, send) -> pageGate.accept(request, send));
         }
     }
 
@@ -524,7 +524,7 @@ final class MurmurProcess implements SimulatedProcess {
                 // Include values in the change feed even though few keys change.
                 0,
                 CLEANUP_DELAY,
-                mutant.mutatePageSettings(PAGES));
+                mutation.mutatePageSettings(PAGES));
     }
 
     private Membership.Settings membership() {
@@ -557,7 +557,7 @@ final class MurmurProcess implements SimulatedProcess {
                 known.initialNodes(),
                 known.partitions(),
                 known.replicas(),
-                mutant.mutateFixedSettings(
+                mutation.mutateFixedSettings(
                         Map.of("hint-window", profile.hintWindow().toString())),
                 true,
                 known.replaces() == null ? "" : known.replaces().toString(),
@@ -588,7 +588,7 @@ final class MurmurProcess implements SimulatedProcess {
         return new HintSettings(
                 index,
                 shards,
-                mutant.mutateHintWindow(profile.hintWindow()),
+                mutation.mutateHintWindow(profile.hintWindow()),
                 SMALL_FILE_BYTES,
                 defaults.liveTargetHintsPerSecond(),
                 defaults.liveTargetBytesPerSecond(),
@@ -684,7 +684,7 @@ final class MurmurProcess implements SimulatedProcess {
             long now = environment.clock().monotonicNanos();
             IdempotencyKey localOrigin = origin == null
                     ? null
-                    : mutant.mutateOrigin(new IdempotencyKey(
+                    : mutation.mutateOrigin(new IdempotencyKey(
                             origin.version(), now, origin.isRetry(), origin.clientId(), origin.startMillis()));
             calls.call(key, action, now + timeout.toNanos(), localOrigin, callback);
         }
@@ -694,7 +694,7 @@ final class MurmurProcess implements SimulatedProcess {
         if (profile == SimulationProfile.OLD_MARKS) {
             SuddenEvictions.evictBehindPurgeBoundary(key, ring, environment);
         }
-        mutant.beforeChange(key, engine.shardOf(key).quorum().context());
+        mutation.beforeChange(key, engine.shardOf(key).quorum().context());
     }
 
     @Override
@@ -721,7 +721,7 @@ final class MurmurProcess implements SimulatedProcess {
         if (engine.ring() == null || isStopping) {
             callback.accept(new CasOutcome.Failed<>(new Failure.Unavailable(0, 1)));
         } else {
-            new SimulatedMultiKeyRead(this, mutant, keys, timeout, callback).continueFrom(0);
+            new SimulatedMultiKeyRead(this, mutation, keys, timeout, callback).continueFrom(0);
         }
     }
 
@@ -749,8 +749,8 @@ final class MurmurProcess implements SimulatedProcess {
                             Consistency.SERIAL,
                             now,
                             now + timeout.toNanos(),
-                            mutant.mutateRequester(requester),
-                            mutant.mutateTransaction(function)),
+                            mutation.mutateRequester(requester),
+                            mutation.mutateTransaction(function)),
                     environment.shard(),
                     callback);
         }
@@ -778,7 +778,7 @@ final class MurmurProcess implements SimulatedProcess {
             callback.accept(found);
             return;
         }
-        Consistency level = mutant.mutateListingLevel(Consistency.QUORUM);
+        Consistency level = mutation.mutateListingLevel(Consistency.QUORUM);
         KeysCall call = new KeysCall(cache, slots, after, KEYS_PER_PAGE, level, deadlineNanos, null);
         engine.keys(call, environment.shard(), outcome -> {
             switch (outcome) {
@@ -799,7 +799,7 @@ final class MurmurProcess implements SimulatedProcess {
         }
         long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();
         CountCall call =
-                new CountCall(cache, SlotSet.ALL, mutant.mutateListingLevel(Consistency.QUORUM), deadlineNanos);
+                new CountCall(cache, SlotSet.ALL, mutation.mutateListingLevel(Consistency.QUORUM), deadlineNanos);
         engine.countKeys(call, environment.shard(), outcome -> {
             switch (outcome) {
                 case CountOutcome.Failed ignored -> callback.accept(-1);
@@ -871,19 +871,19 @@ final class MurmurProcess implements SimulatedProcess {
                         TransactionInbox.withRequests(
                                 all,
                                 all.requests().stream()
-                                        .map(request -> mutant.mutatePeerRequest(request, new Rings()))
+                                        .map(request -> mutation.mutatePeerRequest(request, new Rings()))
                                         .toList()));
             case TransactionMessage other -> transactionInbox.receive(from, other);
             case SyncRequest request -> {
                 SyncRequest served =
-                        engine.ring() == null ? null : mutant.mutateSyncRequest(request, from, environment);
+                        engine.ring() == null ? null : mutation.mutateSyncRequest(request, from, environment);
                 if (served != null) {
                     engine.receive(from, served);
                 }
             }
             case ClientRequest request -> {
                 Consumer<ClientReply> reply =
-                        response -> environment.network().send(from, mutant.mutateClientReply(response));
+                        response -> environment.network().send(from, mutation.mutateClientReply(response));
                 if (engine.ring() == null || isStopping) {
                     reply.accept(unavailableReply(request));
                 } else {
@@ -892,7 +892,7 @@ final class MurmurProcess implements SimulatedProcess {
                     }
                     currentRequest = request;
                     engine.call(
-                            mutant.mutateClientRequest(request, environment),
+                            mutation.mutateClientRequest(request, environment),
                             environment.clock().monotonicNanos(),
                             environment.shard(),
                             reply);
@@ -901,12 +901,12 @@ final class MurmurProcess implements SimulatedProcess {
             }
             case TrackingMessage.Changes report -> {
                 deliverReport(from, report);
-                if (mutant.trustsSingleReport()) {
+                if (mutation.trustsSingleReport()) {
                     List.copyOf(reports.keySet()).forEach(node -> deliverReport(node, report));
                 }
             }
             case ClockMessage.Reading reading ->
-                engine.receive(from, mutant.mutateClockReading(reading, environment.clock()));
+                engine.receive(from, mutation.mutateClockReading(reading, environment.clock()));
             case RingMessage ringMessage when engine.ring() != null -> deliver(from, ringMessage);
             default -> engine.receive(from, message);
         }
@@ -915,15 +915,15 @@ final class MurmurProcess implements SimulatedProcess {
     private void deliver(NodeId from, RingMessage message) {
         Ring ring = Objects.requireNonNull(engine.ring());
         engine.receive(
-                mutant.mutateSender(from, message, ring),
+                mutation.mutateSender(from, message, ring),
                 message instanceof RingMessage.Decided decided
                         ? new RingMessage.Decided(
-                                decided.id(), mutant.mutateDecidedRing(decided.ring(), ring, environment.id()))
+                                decided.id(), mutation.mutateDecidedRing(decided.ring(), ring, environment.id()))
                         : message);
     }
 
     private void serve(NodeId from, PeerRequest request) {
-        if (!mutant.intercepts(request, engine.store().shard(0))) {
+        if (!mutation.intercepts(request, engine.store().shard(0))) {
             engine.receive(from, admit(from, request));
         }
     }
@@ -933,7 +933,7 @@ final class MurmurProcess implements SimulatedProcess {
         for (PeerRequest.Store write : batch.writes()) {
             if (profile == SimulationProfile.YOUNG_MARKS && write instanceof PeerRequest.Accept) {
                 receive(from, write);
-            } else if (!mutant.intercepts(write, engine.store().shard(0))) {
+            } else if (!mutation.intercepts(write, engine.store().shard(0))) {
                 writes.add((PeerRequest.Store) admit(from, write));
             }
         }
@@ -943,14 +943,14 @@ final class MurmurProcess implements SimulatedProcess {
     /** Records a request as pending, and applies the mutant to it. */
     private PeerRequest admit(NodeId from, PeerRequest request) {
         pendingRequests.put(new RequestId(from, request.id()), request);
-        if (mutant.endsBackupPause(request)) {
+        if (mutation.endsBackupPause(request)) {
             engine.shardOf(request.key()).quorum().decisionPause().end();
         }
-        return mutant.mutatePeerRequest(request, new Rings());
+        return mutation.mutatePeerRequest(request, new Rings());
     }
 
     private void deliverReport(NodeId from, TrackingMessage.Changes report) {
-        TrackingMessage.Changes mutated = mutant.mutateReport(reports.get(from), report);
+        TrackingMessage.Changes mutated = mutation.mutateReport(reports.get(from), report);
         reports.put(from, mutated);
         engine.receive(from, mutated);
     }

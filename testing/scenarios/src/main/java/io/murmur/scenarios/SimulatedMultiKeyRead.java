@@ -21,7 +21,7 @@ final class SimulatedMultiKeyRead {
 
     private final MurmurProcess process;
     private final Engine engine;
-    private final Mutant mutant;
+    private final Mutation mutation;
     private final List<Key> keys;
     private final Duration timeout;
     private final Consumer<CasOutcome<List<Cell>>> callback;
@@ -31,20 +31,20 @@ final class SimulatedMultiKeyRead {
 
     SimulatedMultiKeyRead(
             MurmurProcess process,
-            Mutant mutant,
+            Mutation mutation,
             List<Key> keys,
             Duration timeout,
             Consumer<CasOutcome<List<Cell>>> callback) {
         this.process = process;
         this.engine = process.engine();
-        this.mutant = mutant.unlessDisabled();
+        this.mutation = mutation;
         this.keys = keys;
         this.timeout = timeout;
         this.callback = callback;
         this.snapshot = engine.startSnapshotRead(
                 keys.size(),
                 Requester.UNKNOWN,
-                this.mutant.mutateSnapshotMillis(engine.clock().wallMillis()));
+                mutation.mutateSnapshotMillis(engine.clock().wallMillis()));
         this.startEpoch = epoch();
         this.found = new Cell[keys.size()];
     }
@@ -71,7 +71,7 @@ final class SimulatedMultiKeyRead {
     }
 
     SnapshotRead.Next endRound() {
-        return mutant.endRound(snapshot, startEpoch, epoch());
+        return mutation.endRound(snapshot, startEpoch, epoch());
     }
 
     /** Reads the keys from {@code from} to {@code to} (exclusive) in one request. A failure ends the whole read. */

@@ -84,7 +84,7 @@ final class SimulationCommand implements Callable<Integer> {
     record Selection(Scenario scenario, Mutant mutant, List<String> seeds) {}
 
     SimulationCommand() {
-        commandLine = new CommandLine(this).setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine = new CommandLine(this).registerConverter(Mutant.class, Mutant::named);
         SCENARIO_OPTIONS.forEach(option -> commandLine.getCommandSpec().addOption(option.build()));
     }
 

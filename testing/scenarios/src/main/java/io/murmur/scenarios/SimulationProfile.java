@@ -149,7 +149,7 @@ enum SimulationProfile {
     /** Returns the caches of a node. */
     Map<String, CacheSettings> caches(Mutant mutant) {
         CacheSizeLimit sizeLimit =
-                mutant.unlessDisabled().mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
+                mutant.mutation().mutateSizeLimit(new CacheSizeLimit(maxBytes, maxEntries, eviction));
         return sizeLimit.isBounded()
                 ? ClusterScenario.CACHES.values().stream()
                         .collect(Collectors.toMap(CacheSettings::name, cache -> cache.withSizeLimit(sizeLimit)))

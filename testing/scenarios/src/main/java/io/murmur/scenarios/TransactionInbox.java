@@ -1,13 +1,5 @@
 package io.murmur.scenarios;
 
-import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.Multimap;
-import com.google.common.collect.Table;
-import io.murmur.cluster.Storage;
-import io.murmur.cluster.Timers;
-import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
@@ -22,21 +14,11 @@ import io.murmur.cluster.message.TransactionMessage.Requests;
 import io.murmur.cluster.message.TransactionMessage.Status;
 import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.engine.Engine;
-import io.murmur.model.Cell;
-import io.murmur.model.Digest;
-import io.murmur.model.Durability;
-import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.protocol.Failure;
 import io.murmur.simulation.NodeEnvironment;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -176,145 +158,6 @@ class TransactionInbox {
             if (random.nextDouble() < fraction) {
                 changeLocks(from, message, LockAction.UNLOCK_ALL);
             }
-        }
-    }
-
-    /** Releases the locks of any transaction after 400 ms without a renewal. */
-    static final class WithShortestLease extends TransactionInbox {
-
-        private final Map<Version, Timers.Timer> expiries = new HashMap<>();
-        private final Timers timers;
-
-        WithShortestLease(Engine engine, NodeEnvironment environment) {
-            super(engine, environment);
-            this.timers = environment.timers();
-        }
-
-        @Override
-        void change(NodeId from, ChangeLocks it) {
-            super.change(from, it);
-            ChangeLocks unlock =
-                    new ChangeLocks(it.id(), it.epoch(), Long.MAX_VALUE, it.owner(), LockAction.UNLOCK_ALL, it.slots());
-            Timers.Timer previous =
-                    expiries.put(it.owner(), timers.after(Duration.ofMillis(400), () -> super.change(from, unlock)));
-            if (previous != null) {
-                previous.cancel();
-            }
-        }
-    }
-
-    /** Reports an overloaded replica to the coordinator as a permanent failure. */
-    static final class FailingOnOverload extends TransactionInbox {
-
-        FailingOnOverload(Engine engine, NodeEnvironment environment) {
-            super(engine, environment);
-        }
-
-        @Override
-        List<PeerReply> replies(List<PeerReply> sent) {
-            return sent.stream()
-                    .map(reply -> reply instanceof PeerReply.Refused it && it.failure() instanceof Failure.Overloaded
-                            ? new PeerReply.Refused(it.id(), it.epoch(), new Failure.BadRequest("overloaded"))
-                            : reply)
-                    .toList();
-        }
-    }
-
-    /** Confirms either the keys with an intent or the others, whatever they hold. */
-    static final class SkippingValidation extends TransactionInbox {
-
-        private final Multimap<Version, Key> intents = HashMultimap.create();
-        private final boolean skipsIntents;
-
-        SkippingValidation(Engine engine, NodeEnvironment environment, boolean skipsIntents) {
-            super(engine, environment);
-            this.skipsIntents = skipsIntents;
-        }
-
-        @Override
-        @Nullable
-        PeerReply answer(Version owner, PeerRequest request) {
-            TransactionStage stage = TransactionStage.of(request);
-            if (stage == TransactionStage.INTENT) {
-                intents.put(owner, request.key());
-            }
-            return stage == TransactionStage.VALIDATE && intents.containsEntry(owner, request.key()) == skipsIntents
-                    ? new PeerReply.DigestReply(request.id(), request.epoch(), null)
-                    : null;
-        }
-    }
-
-    /** Validates the keys without an intent by the cells that they held when the first intent arrived. */
-    static final class ValidatingEarly extends TransactionInbox {
-
-        private final Multimap<Version, Key> locked = LinkedHashMultimap.create();
-        private final Table<Version, Key, Optional<Digest>> digests = HashBasedTable.create();
-        private final Storage storage;
-
-        ValidatingEarly(Engine engine, NodeEnvironment environment) {
-            super(engine, environment);
-            this.storage = engine.store().shard(0);
-        }
-
-        @Override
-        @Nullable
-        PeerReply answer(Version owner, PeerRequest request) {
-            TransactionStage stage = TransactionStage.of(request);
-            if (stage == TransactionStage.LOCK) {
-                locked.put(owner, request.key());
-            } else if (stage == TransactionStage.INTENT) {
-                locked.removeAll(owner).forEach(key -> recordDigest(owner, key));
-                digests.remove(owner, request.key());
-            } else if (stage == TransactionStage.VALIDATE) {
-                Optional<Digest> early = digests.get(owner, request.key());
-                return early == null
-                        ? null
-                        : new PeerReply.DigestReply(request.id(), request.epoch(), early.orElse(null));
-            }
-            return null;
-        }
-
-        private void recordDigest(Version owner, Key key) {
-            Storage.ReadOutcome.Found found = storage.readFromMemory(key);
-            if (found != null) {
-                digests.put(owner, key, Optional.ofNullable(found.cell()).map(Digest::of));
-            }
-        }
-    }
-
-    /** Rolls back intents at the next ballot, even if no majority has promised it. */
-    static final class RollingBackAlone extends TransactionInbox {
-
-        private final Multimap<Version, PeerRequest.Accept> intents = LinkedHashMultimap.create();
-        private final Storage storage;
-
-        RollingBackAlone(Engine engine, NodeEnvironment environment) {
-            super(engine, environment);
-            this.storage = engine.store().shard(0);
-        }
-
-        @Override
-        @Nullable
-        PeerReply answer(Version owner, PeerRequest request) {
-            if (request instanceof PeerRequest.Accept accept && accept.next() != null) {
-                intents.put(owner, accept);
-            }
-            return null;
-        }
-
-        @Override
-        void change(NodeId from, ChangeLocks message) {
-            if (message.action() == LockAction.UNLOCK_ALL) {
-                for (PeerRequest.Accept accept : intents.removeAll(message.owner())) {
-                    Cell previous = Objects.requireNonNull(TransactionLock.of(accept.cell()))
-                            .resolve(
-                                    false,
-                                    Objects.requireNonNull(accept.next()),
-                                    accept.cell().lastChange());
-                    storage.write(accept.key(), previous, Durability.FSYNC, outcome -> {});
-                }
-            }
-            super.change(from, message);
         }
     }
 }

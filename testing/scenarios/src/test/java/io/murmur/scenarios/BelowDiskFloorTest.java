@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that a cluster whose disks are below the free-disk floor accepts the requests that remove data. */
 @SuppressWarnings("NullAway.Init") // Each test calls start() first.
@@ -73,7 +73,7 @@ class BelowDiskFloorTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ACCEPT_GROWTH_BELOW_FLOOR"})
+    @ValueSource(strings = {"NONE", "ACCEPT_GROWTH_BELOW_FLOOR"})
     void rejectsLargerValue(Mutant mutant) {
         startFull(mutant);
 
@@ -82,7 +82,7 @@ class BelowDiskFloorTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REJECT_SHRINKING_BELOW_FLOOR"})
+    @ValueSource(strings = {"NONE", "REJECT_SHRINKING_BELOW_FLOOR"})
     void acceptsSmallerValue(Mutant mutant) {
         startFull(mutant);
 
@@ -91,7 +91,7 @@ class BelowDiskFloorTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_DISK_RESERVE"})
+    @ValueSource(strings = {"NONE", "IGNORE_DISK_RESERVE"})
     void acceptsDeletion(Mutant mutant) {
         startFull(mutant);
 
@@ -130,7 +130,7 @@ class BelowDiskFloorTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FAIL_READ_IF_REPAIR_DOES_NOT_FIT"})
+    @ValueSource(strings = {"NONE", "FAIL_READ_IF_REPAIR_DOES_NOT_FIT"})
     void readsKeyWhoseWriteOnlyOneReplicaHadSpaceFor(Mutant mutant) {
         start(mutant);
         cluster.apply(node, A, new RegisterAction.Write("old", 0, false));

@@ -49,7 +49,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that a former owner removes its data, that no write is lost, and that a returning partition revives none. */
@@ -70,7 +69,7 @@ class CleanupTest {
             .toList();
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_HANDOVER"})
+    @ValueSource(strings = {"NONE", "SKIP_HANDOVER"})
     void handsOverWritesThatOnlyTheFormerOwnerHas(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, SimulationProfile.ROUNDS_ALONE);
         // Enough keys for several pages in each partition.
@@ -90,7 +89,7 @@ class CleanupTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "HAND_OVER_OLD_CELLS"})
+    @ValueSource(strings = {"NONE", "HAND_OVER_OLD_CELLS"})
     void doesNotHandOverWritesFromBeforeThePurgeBoundary(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, SimulationProfile.BRIEF);
         cluster.canShareCells = false;
@@ -106,7 +105,7 @@ class CleanupTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "KEEP_DIGESTS_AFTER_CLEANUP"})
+    @ValueSource(strings = {"NONE", "KEEP_DIGESTS_AFTER_CLEANUP"})
     void returningPartitionIsCopiedAgain(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, SimulationProfile.LONG);
         cluster.join();
@@ -117,7 +116,7 @@ class CleanupTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "CONTINUE_CLEANUP_AFTER_RETURN"})
+    @ValueSource(strings = {"NONE", "CONTINUE_CLEANUP_AFTER_RETURN"})
     void returningPartitionStopsTheRemoval(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, SimulationProfile.HINTS_ALONE);
         cluster.join();
@@ -152,7 +151,7 @@ class CleanupTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_CLEANUP"})
+    @ValueSource(strings = {"NONE", "SKIP_CLEANUP"})
     void loweringTheFactorOfACacheRemovesOnlyThatCache(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, SimulationProfile.LONG);
         String cache = ClusterScenario.SMALL.name();

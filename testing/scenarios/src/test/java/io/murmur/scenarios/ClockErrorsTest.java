@@ -180,7 +180,7 @@ class ClockErrorsTest {
 
     @Test
     void killsMutantThatUsesTheSystemClock() {
-        mutant = Mutant.USE_THE_SYSTEM_CLOCK;
+        mutant = ClockMutants.USE_THE_SYSTEM_CLOCK;
         assertThatThrownBy(() -> nodeWhoseClockStepsRejectsWritesUntilItIsCorrected(3, 5))
                 .hasMessageContaining("the lease at");
         assertThatThrownBy(() -> clusterRecoversWhenAllClocksAreCorrected(3, 10))
@@ -189,14 +189,14 @@ class ClockErrorsTest {
 
     @Test
     void killsMutantThatAgreesWithEveryClock() {
-        mutant = Mutant.AGREE_WITH_EVERY_CLOCK;
+        mutant = ClockMutants.AGREE_WITH_EVERY_CLOCK;
         assertThatThrownBy(() -> nodeThatRestartsWithAWrongClockIssuesNoVersion(3, 5))
                 .hasMessageContaining("Written");
     }
 
     @Test
     void killsMutantThatIgnoresHighWaterMarks() {
-        mutant = Mutant.IGNORE_HIGH_WATER_MARKS;
+        mutant = ClockMutants.IGNORE_HIGH_WATER_MARKS;
         assertThatThrownBy(this::keyWrittenByAnIsolatedNodeWithAWrongClockStaysWritable)
                 .hasMessageContaining("ClockDrift");
     }

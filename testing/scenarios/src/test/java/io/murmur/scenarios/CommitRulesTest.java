@@ -38,7 +38,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that all attempts of a Java client's commit have one outcome, and how nodes keep previews. */
 class CommitRulesTest {
@@ -104,7 +104,8 @@ class CommitRulesTest {
     @Test
     void commitChangesNothingIfAResultDiffers() {
         assertThat(counterAfterStaleRead(Mutant.NONE)).isZero();
-        assertThat(counterAfterStaleRead(Mutant.SKIP_CHECK_OF_RESULTS)).isEqualTo(1);
+        assertThat(counterAfterStaleRead(TransactionMutants.SKIP_CHECK_OF_RESULTS))
+                .isEqualTo(1);
     }
 
     private static long counterAfterStaleRead(Mutant mutant) {
@@ -117,7 +118,7 @@ class CommitRulesTest {
     @Test
     void retryFindsTheCommitOfACrashedCoordinator() {
         assertThat(retryAfterCrash(Mutant.NONE)).isEqualTo(new Committed(List.of()));
-        assertThat(retryAfterCrash(Mutant.FORGET_OUTCOME_OF_COMMIT)).isEqualTo(new Conflict(1));
+        assertThat(retryAfterCrash(TransactionMutants.FORGET_OUTCOME_OF_COMMIT)).isEqualTo(new Conflict(1));
     }
 
     private static Result retryAfterCrash(Mutant mutant) {
@@ -132,7 +133,7 @@ class CommitRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"SKIP_CHECK_OF_RESULTS", "FORGET_OUTCOME_OF_COMMIT"})
+    @ValueSource(strings = {"SKIP_CHECK_OF_RESULTS", "FORGET_OUTCOME_OF_COMMIT"})
     @Tag("soak")
     void bankScenarioDetects(Mutant mutant) {
         assertThat(LongStream.rangeClosed(1, 10)
@@ -147,7 +148,8 @@ class CommitRulesTest {
     @Test
     void delayedAttemptCannotCommitAfterItsRetryHasConflicted() {
         assertThat(delayedAttemptAfterConflict(Mutant.NONE)).isEqualTo(new Conflict(1));
-        assertThat(delayedAttemptAfterConflict(Mutant.FORGET_CONFLICT_OF_RETRY)).isInstanceOf(Committed.class);
+        assertThat(delayedAttemptAfterConflict(TransactionMutants.FORGET_CONFLICT_OF_RETRY))
+                .isInstanceOf(Committed.class);
     }
 
     private static Result delayedAttemptAfterConflict(Mutant mutant) {
@@ -176,7 +178,8 @@ class CommitRulesTest {
     @Test
     void delayedAttemptCannotRunAfterTheNextCommitOfItsSession() {
         assertThat(counterAfterSupersededAttempt(Mutant.NONE)).isEqualTo(2);
-        assertThat(counterAfterSupersededAttempt(Mutant.RUN_SUPERSEDED_COMMIT)).isEqualTo(3);
+        assertThat(counterAfterSupersededAttempt(TransactionMutants.RUN_SUPERSEDED_COMMIT))
+                .isEqualTo(3);
     }
 
     private static long counterAfterSupersededAttempt(Mutant mutant) {
@@ -207,7 +210,7 @@ class CommitRulesTest {
         assertThat(attemptFrom(Mutant.NONE, Duration.ofHours(1)))
                 .isInstanceOfSatisfying(
                         Failed.class, it -> assertThat(it.failure()).isInstanceOf(Failure.ClockDrift.class));
-        assertThat(attemptFrom(Mutant.IGNORE_AGE_OF_COMMIT, Duration.ofHours(-1)))
+        assertThat(attemptFrom(TransactionMutants.IGNORE_AGE_OF_COMMIT, Duration.ofHours(-1)))
                 .isInstanceOf(Committed.class);
     }
 

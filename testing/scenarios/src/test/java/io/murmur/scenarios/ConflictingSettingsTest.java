@@ -63,7 +63,7 @@ class ConflictingSettingsTest {
 
     @Test
     void mutantGrantsLocksTwice() {
-        assertThat(new Cluster(Moment.RESTART, OTHER_CACHE, Mutant.USE_CONFIGURED_CACHES).grants())
+        assertThat(new Cluster(Moment.RESTART, OTHER_CACHE, RingChangeMutants.USE_CONFIGURED_CACHES).grants())
                 .isGreaterThan(LOCKS);
     }
 
@@ -84,7 +84,8 @@ class ConflictingSettingsTest {
 
     @Test
     void mutantAdmitsNodeWithDifferentHintWindow() {
-        assertThat(new Cluster(Moment.JOINING, OTHER_HINT_WINDOW, Mutant.OMIT_FIXED_SETTINGS).deviantServes())
+        assertThat(new Cluster(Moment.JOINING, OTHER_HINT_WINDOW, MembershipMutants.OMIT_FIXED_SETTINGS)
+                        .deviantServes())
                 .isTrue();
     }
 

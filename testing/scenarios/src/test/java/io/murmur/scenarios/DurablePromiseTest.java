@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Verifies that a Paxos promise survives a power cut.
@@ -51,7 +51,7 @@ class DurablePromiseTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BALLOT_NOT_DURABLE", "PROMISE_BEYOND_THE_BOUND"})
+    @ValueSource(strings = {"BALLOT_NOT_DURABLE", "PROMISE_BEYOND_THE_BOUND"})
     void mutantGrantsTheLockTwice(Mutant mutant) {
         Race race = new Race(1, mutant);
 

@@ -54,7 +54,7 @@ class EvictionRaceTest {
 
     @Test
     void mutantResurrectsTheCounter() {
-        assertThat(new Race(Mutant.EVICTION_BYPASSES_ACCEPTOR).run(Consistency.SERIAL))
+        assertThat(new Race(EvictionMutants.EVICTION_BYPASSES_ACCEPTOR).run(Consistency.SERIAL))
                 .containsExactly(42);
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the expired elements of hashes and sets are deleted without a write by a client. */
 @SuppressWarnings("NullAway.Init") // Each test calls start() first.
@@ -126,7 +126,7 @@ class ExpiredElementsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_FLAT_HASH_WRITES"})
+    @ValueSource(strings = {"NONE", "IGNORE_FLAT_HASH_WRITES"})
     void deletesExpiredFieldOfFlatHash(Mutant mutant) {
         start(mutant, true, 1, "");
         cluster.run(5);

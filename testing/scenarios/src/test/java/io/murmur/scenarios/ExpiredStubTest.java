@@ -18,7 +18,8 @@ class ExpiredStubTest {
     @Test
     void stubSupersedesValueOfReplicaThatWasDown() {
         assertThat(readAfterStaleReplicaReturns(Mutant.NONE)).isNull();
-        assertThat(readAfterStaleReplicaReturns(Mutant.HIDE_EXPIRED_STUBS)).isNotNull();
+        assertThat(readAfterStaleReplicaReturns(StorageMutants.HIDE_EXPIRED_STUBS))
+                .isNotNull();
     }
 
     private static byte @Nullable [] readAfterStaleReplicaReturns(Mutant mutant) {

@@ -131,7 +131,7 @@ class FinalizationTest {
 
     @Test
     void mutantAllowsRollbackAfterPledge() {
-        mutant = Mutant.FORGET_VERSION_PLEDGE;
+        mutant = MembershipMutants.FORGET_VERSION_PLEDGE;
         Runnable resume = pauseAfterPledges();
         rollBack(C);
         resume.run();
@@ -141,7 +141,7 @@ class FinalizationTest {
 
     @Test
     void mutantFinalizesWithOutdatedMember() {
-        mutant = Mutant.FINALIZE_WITH_OUTDATED_NODE;
+        mutant = MembershipMutants.FINALIZE_WITH_OUTDATED_NODE;
         found(A, B);
 
         assertThat(finalizeUpgrade()).isEqualTo(FINALIZED);
@@ -149,7 +149,7 @@ class FinalizationTest {
 
     @Test
     void mutantSendsNewestVersionToOutdatedFounder() {
-        mutant = Mutant.FOUND_WITH_NEWEST_VERSION;
+        mutant = MembershipMutants.FOUND_WITH_NEWEST_VERSION;
         found(A, B);
     }
 

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that requests for unrelated keys share a commit, but not each other's delays and failures. */
 class GroupCommitTest {
@@ -90,7 +90,7 @@ class GroupCommitTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SPLIT_GROUP_ON_SLOW_NETWORK"})
+    @ValueSource(strings = {"NONE", "SPLIT_GROUP_ON_SLOW_NETWORK"})
     void slowRoundTripsDoNotSplitAGroup(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         cluster.world.conditions(new NetworkConditions(0, 0, 75_000, 75_000, 0, 75_000));

@@ -70,7 +70,7 @@ class HotKeysTest {
 
     @Test
     void mutantEvictsHotKeys() {
-        Cluster cluster = new Cluster(1, CacheSizeLimit.Eviction.LRU, 3, Mutant.SKIP_RENEWALS_WHEN_BEHIND);
+        Cluster cluster = new Cluster(1, CacheSizeLimit.Eviction.LRU, 3, EvictionMutants.SKIP_RENEWALS_WHEN_BEHIND);
 
         cluster.run(Fault.BURST);
 

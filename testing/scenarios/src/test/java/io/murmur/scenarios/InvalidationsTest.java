@@ -37,7 +37,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that client-side caches are notified of every change, and of nothing else (decision 0038). */
 class InvalidationsTest {
@@ -57,7 +57,7 @@ class InvalidationsTest {
     private static final String CLEARED = "cleared";
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REPORT_REWRITES"})
+    @ValueSource(strings = {"NONE", "REPORT_REWRITES"})
     void keysThatTransactionOnlyReadsAreNotInvalidated(Mutant mutant) {
         Cluster cluster = new Cluster(mutant).track();
 
@@ -67,7 +67,7 @@ class InvalidationsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REPORT_REWRITES"})
+    @ValueSource(strings = {"NONE", "REPORT_REWRITES"})
     void fenceOfPresentOrClearedKeyIsNotInvalidated(Mutant mutant) {
         Cluster cluster = new Cluster(mutant).track();
 
@@ -80,7 +80,7 @@ class InvalidationsTest {
 
     /** A Paxos round completes a write that these replicas never received. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_CHANGES_IN_REWRITES"})
+    @ValueSource(strings = {"NONE", "IGNORE_CHANGES_IN_REWRITES"})
     void rewriteOfMissedChangeIsInvalidated(Mutant mutant) {
         Cluster cluster = new Cluster(mutant).track();
 
@@ -90,7 +90,7 @@ class InvalidationsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_ABANDONED_LOCKS"})
+    @ValueSource(strings = {"NONE", "IGNORE_ABANDONED_LOCKS"})
     void abandonedLockIsInvalidated(Mutant mutant) {
         Cluster cluster = new Cluster(mutant).track();
         Version id = cluster.version.later(1);
@@ -114,7 +114,7 @@ class InvalidationsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REPEAT_OWN_CLEAR"})
+    @ValueSource(strings = {"NONE", "REPEAT_OWN_CLEAR"})
     void lateReportsOfOwnClearBeforeTrackingAreIgnored(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.world.slowDisk(C, 200);
@@ -127,7 +127,7 @@ class InvalidationsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_CLEARS_AFTER_OWN"})
+    @ValueSource(strings = {"NONE", "IGNORE_CLEARS_AFTER_OWN"})
     void clearThroughAnotherNodeIsInvalidatedAfterOwnClear(Mutant mutant) {
         Cluster cluster = new Cluster(mutant).track();
 

@@ -38,7 +38,7 @@ class IsolatedCoordinatorTest {
 
     @Test
     void mutantRestoresOverwrittenValue() {
-        assertThat(new Cluster(Mutant.RESTAMP_BEFORE_QUORUM_REPLIES).valueAfterCut())
+        assertThat(new Cluster(QuorumMutants.RESTAMP_BEFORE_QUORUM_REPLIES).valueAfterCut())
                 .isEqualTo("overwritten");
     }
 

@@ -50,7 +50,7 @@ class KeyCountsAndPatternsTest {
     @Test
     void countsKeysThatEachReplicaHasOnlyPartly() {
         assertThat(countDivergedKeys(Mutant.NONE)).isEqualTo(3);
-        assertThat(countDivergedKeys(Mutant.COMPARE_ONLY_KEY_COUNTS)).isEqualTo(2);
+        assertThat(countDivergedKeys(ListingMutants.COMPARE_ONLY_KEY_COUNTS)).isEqualTo(2);
     }
 
     private static long countDivergedKeys(Mutant mutant) {
@@ -65,7 +65,7 @@ class KeyCountsAndPatternsTest {
     @Test
     void omitsValuesThatExpiredSinceTheLastCount() {
         assertThat(countAfterExpiry(Mutant.NONE)).isZero();
-        assertThat(countAfterExpiry(Mutant.COUNT_EXPIRED_KEYS)).isOne();
+        assertThat(countAfterExpiry(ListingMutants.COUNT_EXPIRED_KEYS)).isOne();
     }
 
     private static long countAfterExpiry(Mutant mutant) {
@@ -103,7 +103,7 @@ class KeyCountsAndPatternsTest {
     @Test
     void findsMatchesBehindManyOtherEntries() {
         assertThat(listMatches(Mutant.NONE)).containsExactly(key("m*1"));
-        assertThat(listMatches(Mutant.END_LISTING_AT_UNMATCHED_KEY)).doesNotContain(key("m*1"));
+        assertThat(listMatches(ListingMutants.END_LISTING_AT_UNMATCHED_KEY)).doesNotContain(key("m*1"));
     }
 
     private static List<Key> listMatches(Mutant mutant) {
@@ -183,7 +183,7 @@ class KeyCountsAndPatternsTest {
         assertThat(cluster.count()).isEqualTo(60);
         assertThat(cluster.takeRequestCount("CountKeys")).isBetween(4L, 30L);
 
-        assertThat(withSlowReplica(Mutant.SKIP_UNSCANNED_PARTITIONS).listAll(64))
+        assertThat(withSlowReplica(ListingMutants.SKIP_UNSCANNED_PARTITIONS).listAll(64))
                 .hasSizeLessThan(60);
     }
 
@@ -197,7 +197,8 @@ class KeyCountsAndPatternsTest {
     @Test
     void appliesEachClearToItsPartition() {
         assertThat(listAfterMissedClear(Mutant.NONE)).containsExactly(inPartition(5));
-        assertThat(listAfterMissedClear(Mutant.REPORT_FIRST_PARTITIONS_CLEAR)).contains(inPartition(9));
+        assertThat(listAfterMissedClear(ListingMutants.REPORT_FIRST_PARTITIONS_CLEAR))
+                .contains(inPartition(9));
     }
 
     private static List<Key> listAfterMissedClear(Mutant mutant) {
@@ -213,7 +214,8 @@ class KeyCountsAndPatternsTest {
     void rejectsRequestIfAnyPartitionHasMoved() {
         assertThat(countWithStaleRing(Mutant.NONE))
                 .isEqualTo(new SyncReply.Refused(1, 2, new Failure.StaleRing(2, Failure.Effect.NONE)));
-        assertThat(countWithStaleRing(Mutant.CHECK_FIRST_PARTITIONS_EPOCH)).isInstanceOf(SyncReply.KeysCounted.class);
+        assertThat(countWithStaleRing(ListingMutants.CHECK_FIRST_PARTITIONS_EPOCH))
+                .isInstanceOf(SyncReply.KeysCounted.class);
     }
 
     private static Message countWithStaleRing(Mutant mutant) {

@@ -96,7 +96,7 @@ class KeyWatcherTest {
 
     @Test
     void nextRenewalReplacesLostReports() {
-        for (Mutant mutant : List.of(Mutant.NONE, Mutant.REPORT_WATCHED_VERSION_ONCE)) {
+        for (Mutant mutant : List.of(Mutant.NONE, TrackingMutants.REPORT_WATCHED_VERSION_ONCE)) {
             Cluster cluster = new Cluster(mutant);
             Runnable heal = cluster.world.cut(Set.of(A, B, C), Set.of(D));
             assertThat(cluster.store(KEY, cluster.cell(Cell.NEVER), A, B, C)).isZero();
@@ -108,7 +108,7 @@ class KeyWatcherTest {
 
     @Test
     void wakesWhileReplicaIsSilent() {
-        for (Mutant mutant : List.of(Mutant.NONE, Mutant.ASSUME_WATCHED_KEY_UNCHANGED)) {
+        for (Mutant mutant : List.of(Mutant.NONE, TrackingMutants.ASSUME_WATCHED_KEY_UNCHANGED)) {
             Cluster cluster = new Cluster(mutant);
             cluster.world.cut(Set.of(A, B), Set.of(D));
             cluster.store(KEY, cluster.cell(Cell.NEVER), A, B);

@@ -25,7 +25,7 @@ class LargeResultRetryTest {
         for (AtomicOperation operation : List.of(set(SECOND), new AtomicOperation.GetAndRemove())) {
             assertResult(retryAfterCrash(Mutant.NONE, operation), true, FIRST);
         }
-        assertUnknown(retryAfterCrash(Mutant.DROP_LARGE_RESULTS, set(SECOND)));
+        assertUnknown(retryAfterCrash(ExactlyOnceMutants.DROP_LARGE_RESULTS, set(SECOND)));
     }
 
     private static ClientReply.Result retryAfterCrash(Mutant mutant, AtomicOperation operation) {

@@ -194,24 +194,25 @@ class LockRulesTest {
 
     @Test
     void killsMutantThatReleasesOnDowngrade() {
-        assertKilled(Mutant.DOWNGRADE_RELEASES_LOCK, this::downgradeAdmitsReadersButNoWriter, "second writer");
+        assertKilled(LockMutants.DOWNGRADE_RELEASES_LOCK, this::downgradeAdmitsReadersButNoWriter, "second writer");
     }
 
     @Test
     void killsMutantWithABucketPerRate() {
-        assertKilled(Mutant.BUCKET_PER_RATE, this::clientsWithDifferentRatesShareOneBucket, "burst");
+        assertKilled(LockMutants.BUCKET_PER_RATE, this::clientsWithDifferentRatesShareOneBucket, "burst");
     }
 
     @Test
     void killsMutantThatDoesNotPinTheRate() {
-        assertKilled(Mutant.HANDLE_OVERRIDES_SET_RATE, this::setRateOverridesAllHandlesAndNeverExpires, "wait");
+        assertKilled(LockMutants.HANDLE_OVERRIDES_SET_RATE, this::setRateOverridesAllHandlesAndNeverExpires, "wait");
     }
 
     @Test
     void killsMutantThatExpiresPermitsByClusterTime() {
-        assertKilled(Mutant.EXPIRE_PERMITS_BY_CLUSTER_TIME, this::leaseSurvivesAJumpOfTheClusterTime, "second holder");
         assertKilled(
-                Mutant.EXPIRE_PERMITS_BY_CLUSTER_TIME,
+                LockMutants.EXPIRE_PERMITS_BY_CLUSTER_TIME, this::leaseSurvivesAJumpOfTheClusterTime, "second holder");
+        assertKilled(
+                LockMutants.EXPIRE_PERMITS_BY_CLUSTER_TIME,
                 this::jumpOfTheClusterTimeDoesNotRefillALimiter,
                 "second permit");
     }
@@ -219,26 +220,28 @@ class LockRulesTest {
     @Test
     void killsMutantThatComparesMonotonicClocks() {
         assertKilled(
-                Mutant.COMPARE_MONOTONIC_CLOCKS, this::lockOfADeadHolderIsFreeOneLeaseAfterANodeFirstSawIt, "takeover");
+                LockMutants.COMPARE_MONOTONIC_CLOCKS,
+                this::lockOfADeadHolderIsFreeOneLeaseAfterANodeFirstSawIt,
+                "takeover");
     }
 
     @Test
     void killsMutantThatSkipsTheQueue() {
-        assertKilled(Mutant.SKIP_LOCK_QUEUE, this::releaseWakesTheFirstWaiterAndNobodyOvertakesIt, "overtaking");
-        assertKilled(Mutant.SKIP_LOCK_QUEUE, this::readersDoNotOvertakeAWaitingWriter, "overtaking");
+        assertKilled(LockMutants.SKIP_LOCK_QUEUE, this::releaseWakesTheFirstWaiterAndNobodyOvertakesIt, "overtaking");
+        assertKilled(LockMutants.SKIP_LOCK_QUEUE, this::readersDoNotOvertakeAWaitingWriter, "overtaking");
     }
 
     @Test
     void killsMutantThatForgetsCancelledClaims() {
         assertKilled(
-                Mutant.FORGET_CANCELLED_CLAIM,
+                LockMutants.FORGET_CANCELLED_CLAIM,
                 this::acquireThatArrivesAfterItsCancellationIsRejected,
                 "cancelled claim");
     }
 
     @Test
     void killsMutantThatForgetsTheLastToken() {
-        assertKilled(Mutant.FORGET_LAST_TOKEN, this::tokensIncreaseAcrossClockErrorsAndPurgedRecords, "tokens");
+        assertKilled(LockMutants.FORGET_LAST_TOKEN, this::tokensIncreaseAcrossClockErrorsAndPurgedRecords, "tokens");
     }
 
     private void assertKilled(Mutant injected, Runnable test, String assertion) {

@@ -44,13 +44,13 @@ class LockedKeyListingTest {
 
     @Test
     void mutantListsTheAbsentKey() {
-        assertThat(listLockedKeys(Mutant.LIST_LOCKS_AS_VALUES)).contains(ABSENT);
+        assertThat(listLockedKeys(ListingMutants.LIST_LOCKS_AS_VALUES)).contains(ABSENT);
     }
 
     @Test
     void countsOnlyTheKeyThatHasAValue() {
         assertThat(countLockedKeys(Mutant.NONE)).isOne();
-        assertThat(countLockedKeys(Mutant.SKIP_UNCOUNTED_PARTITIONS)).isZero();
+        assertThat(countLockedKeys(ListingMutants.SKIP_UNCOUNTED_PARTITIONS)).isZero();
     }
 
     private static long countLockedKeys(Mutant mutant) {

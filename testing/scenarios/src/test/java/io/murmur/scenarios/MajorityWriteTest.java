@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules and the cost of puts that run through Paxos (decision 0080). Each mutant must break its rule. */
 @SuppressWarnings("NullAway.Init") // Each test calls start() first.
@@ -61,7 +61,7 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "PLAIN_MAJORITY_WRITE"})
+    @ValueSource(strings = {"NONE", "PLAIN_MAJORITY_WRITE"})
     void putThatRacesWithAnIncrementTakesEffectOnce(Mutant given) {
         start(given, 3);
         isolate(THIRD);
@@ -79,7 +79,7 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_CONDITION_OF_WRITE"})
+    @ValueSource(strings = {"NONE", "IGNORE_CONDITION_OF_WRITE"})
     void putThroughStaleReplicaDoesNotHideAnOperationFromItsRetry(Mutant given) {
         start(given, 3);
         IdempotencyKey id = newId(0);
@@ -93,7 +93,7 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "OMIT_PARENT_OF_WRITE"})
+    @ValueSource(strings = {"NONE", "OMIT_PARENT_OF_WRITE"})
     void retryFindsItsResultBehindAPut(Mutant given) {
         start(given, 3);
         IdempotencyKey id = newId(0);
@@ -107,7 +107,7 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TREAT_BOUND_AS_NOT_APPLIED"})
+    @ValueSource(strings = {"NONE", "TREAT_BOUND_AS_NOT_APPLIED"})
     void retryIsNotAppliedAgainBehindABound(Mutant given) {
         start(given, 3);
         IdempotencyKey id = newId(0);
@@ -122,7 +122,7 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TREAT_MISSING_LINK_AS_NOT_APPLIED"})
+    @ValueSource(strings = {"NONE", "TREAT_MISSING_LINK_AS_NOT_APPLIED"})
     void attemptIsNotAppliedAgainAfterTheLinksAreLost(Mutant given) {
         start(given, 3);
         IdempotencyKey id = newId(0);
@@ -195,7 +195,7 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FORWARD_WITHOUT_ID"})
+    @ValueSource(strings = {"NONE", "FORWARD_WITHOUT_ID"})
     void forwardedPutIsNotAppliedAgainIfItsReplyIsLost(Mutant given) {
         start(given, 6);
         Hold reply = cluster.hold(sent -> sent.message() instanceof ForwardedResult);

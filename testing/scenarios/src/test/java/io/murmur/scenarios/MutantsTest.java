@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +46,23 @@ class MutantsTest {
     }
 
     static Stream<Mutant> killedByTest() {
-        return Stream.of(Mutant.values()).filter(mutant -> mutant.test() != null);
+        return Mutant.all().stream().filter(mutant -> mutant.test() != null);
+    }
+
+    @Test
+    void invariantsPageListsEveryMutant() throws IOException {
+        String page = Files.readString(Path.of("../../docs/internals/invariants.md"));
+        List<String> names = Mutant.all().stream()
+                .filter(it -> it != Mutant.NONE)
+                .map(Mutant::name)
+                .toList();
+
+        assertThat(Pattern.compile("\\b[A-Z]+(?:_[A-Z]+)+\\b")
+                        .matcher(page)
+                        .results()
+                        .map(MatchResult::group)
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(names);
     }
 
     @Test

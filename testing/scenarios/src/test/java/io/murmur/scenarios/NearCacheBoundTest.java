@@ -77,7 +77,7 @@ class NearCacheBoundTest {
 
     @Test
     void lostReportsEndRenewal() {
-        assertBoundHoldsUnless(Mutant.HIDE_INVALIDATION_GAPS, cluster -> {
+        assertBoundHoldsUnless(TrackingMutants.HIDE_INVALIDATION_GAPS, cluster -> {
             Runnable heal = cluster.world.cut(Set.of(B, C), Set.of(A));
             cluster.store(KEY, cluster.update, B, C);
             heal.run();
@@ -86,7 +86,7 @@ class NearCacheBoundTest {
 
     @Test
     void isolatedNodeConfirmsNothing() {
-        assertBoundHoldsUnless(Mutant.CONFIRM_WITHOUT_REPLICAS, cluster -> {
+        assertBoundHoldsUnless(TrackingMutants.CONFIRM_WITHOUT_REPLICAS, cluster -> {
             cluster.world.cut(Set.of(B, C), Set.of(A));
             cluster.store(KEY, cluster.update, B, C);
         });
@@ -94,7 +94,7 @@ class NearCacheBoundTest {
 
     @Test
     void silentNodeThatServesReadsPreventsRenewal() {
-        assertBoundHoldsUnless(Mutant.IGNORE_MESSAGES_OF_SILENT_NODES, cluster -> {
+        assertBoundHoldsUnless(TrackingMutants.IGNORE_MESSAGES_OF_SILENT_NODES, cluster -> {
             cluster.disconnect(A, C);
             cluster.store(KEY, cluster.update, A);
             cluster.world.run(SETTLE);
@@ -123,7 +123,7 @@ class NearCacheBoundTest {
     @Test
     void evictionMarkInvalidatesCopy() {
         assertBoundHoldsUnless(
-                Mutant.OMIT_CLEARS_FROM_INVALIDATIONS,
+                TrackingMutants.OMIT_CLEARS_FROM_INVALIDATIONS,
                 cluster -> cluster.store(
                         RangeTombstone.key(KEY.cache(), KEY.slot(), KEY.slot()),
                         RangeTombstone.evicting(cluster.update.version().timestamp()),

@@ -64,7 +64,7 @@ class OldHintTest {
 
     @Test
     void mutantResurrectsDeletedValue() {
-        World world = runWithLateHint(Mutant.ACCEPT_EXPIRED_HINT);
+        World world = runWithLateHint(RepairMutants.ACCEPT_EXPIRED_HINT);
 
         assertThat(readValue(world)).isNotNull();
     }

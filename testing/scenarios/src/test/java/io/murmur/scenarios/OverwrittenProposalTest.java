@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Verifies that atomic operations without ids, as Redis clients send them, get a definite and correct outcome when
@@ -80,18 +81,18 @@ class OverwrittenProposalTest {
 
     @Test
     void mutantWithoutReportsCannotDetermineOutcomes() {
-        assertThat(new Run(1, Mutant.OMIT_ACKNOWLEDGED_CELLS, ring(5), Faults.NONE).failedAppends())
+        assertThat(new Run(1, ExactlyOnceMutants.OMIT_ACKNOWLEDGED_CELLS, ring(5), Faults.NONE).failedAppends())
                 .isNotEmpty();
     }
 
     @Test
     void mutantWithoutHeldKeysCannotDetermineOutcomes() {
-        assertThat(new Run(1, Mutant.IGNORE_HELD_KEYS, ring(3), Faults.REPLICA_DOWN).failedAppends())
+        assertThat(new Run(1, ExactlyOnceMutants.IGNORE_HELD_KEYS, ring(3), Faults.REPLICA_DOWN).failedAppends())
                 .isNotEmpty();
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"DENY_ACKNOWLEDGED_CELLS", "ACKNOWLEDGE_REJECTED_PROPOSAL"})
+    @ValueSource(strings = {"DENY_ACKNOWLEDGED_CELLS", "ACKNOWLEDGE_REJECTED_PROPOSAL"})
     void mutantIsNotLinearizable(Mutant mutant) {
         assertThat(IntStream.rangeClosed(1, 20)
                         .mapToObj(seed -> new Run(seed, mutant, ring(5), Faults.NONE).verdict())

@@ -39,7 +39,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules by which pages are written, read and deleted. Each mutant must break its rule. */
@@ -99,7 +98,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "WRITE_PAGES_AT_ONE", "DROP_UNWRITTEN_PAGES"})
+    @ValueSource(strings = {"NONE", "WRITE_PAGES_AT_ONE", "DROP_UNWRITTEN_PAGES"})
     void pagesStayInlineUntilAMajorityHasThem(Mutant given) {
         start(given);
         cluster.drop((to, message) -> isPlainWrite(message));
@@ -114,7 +113,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "WRITE_PAGES_DURING_BACKUP"})
+    @ValueSource(strings = {"NONE", "WRITE_PAGES_DURING_BACKUP"})
     void backupOfAMajorityHasAllPagesOfItsNewestRoot(Mutant given) {
         start(given);
         cluster.pauseForBackup(sweeper, A);
@@ -145,7 +144,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "KEEP_UNCOMMITTED_PAGES"})
+    @ValueSource(strings = {"NONE", "KEEP_UNCOMMITTED_PAGES"})
     void writesThePagesOfABusyCollectionWithoutWaitingForTheCommit(Mutant given) {
         start(given);
         cluster.append(writer, A, 30);
@@ -164,7 +163,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FORGET_LOST_PROPOSAL"})
+    @ValueSource(strings = {"NONE", "FORGET_LOST_PROPOSAL"})
     void writesNoPageBeforeTheCommitAfterLosingAConflict(Mutant given) {
         start(given);
         for (NodeId node : List.of(writer, writer, writer, reader, writer, writer)) {
@@ -279,7 +278,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "READ_PAGES_AT_ONE"})
+    @ValueSource(strings = {"NONE", "READ_PAGES_AT_ONE"})
     void fetchesFromOtherReplicas(Mutant given) {
         start(given);
         cluster.drop((to, message) -> to.equals(reader) && isPlainWrite(message));
@@ -400,7 +399,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SWEEP_WITHOUT_GRACE"})
+    @ValueSource(strings = {"NONE", "SWEEP_WITHOUT_GRACE"})
     void deletedCollectionStaysReadableForTheGracePeriod(Mutant given) {
         startWithList(given);
         cluster.run(10);
@@ -434,7 +433,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_OWNER_RECORD", "RENAME_KEEPS_OWNER"})
+    @ValueSource(strings = {"NONE", "SKIP_OWNER_RECORD", "RENAME_KEEPS_OWNER"})
     void ownerRecordFollowsTheRoot(Mutant given) {
         startWithList(given);
         cluster.run(10);
@@ -452,7 +451,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FLUSH_OVERWRITES_OWNER"})
+    @ValueSource(strings = {"NONE", "FLUSH_OVERWRITES_OWNER"})
     void lateFlushDoesNotUndoARename(Mutant given) {
         start(given);
         cluster.hold(request ->
@@ -465,7 +464,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_LATE_PAGES"})
+    @ValueSource(strings = {"NONE", "IGNORE_LATE_PAGES"})
     void deletesAPageThatIsWrittenAgain(Mutant given) {
         startWithList(given);
         Key page = List.copyOf(cluster.pages().keySet()).get(2);
@@ -476,7 +475,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "KEEP_UNCOMMITTED_PAGES"})
+    @ValueSource(strings = {"NONE", "KEEP_UNCOMMITTED_PAGES"})
     void deletesThePagesOfAChangeThatNeverCommits(Mutant given) {
         startWithList(given);
         int before = cluster.pages().size();
@@ -506,7 +505,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "UPLOAD_WITHOUT_LEASE"})
+    @ValueSource(strings = {"NONE", "UPLOAD_WITHOUT_LEASE"})
     void uploadSurvivesAPause(Mutant given) {
         start(given);
         TypedValue root = upload();
@@ -516,7 +515,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "COMMIT_EXPIRED_UPLOAD"})
+    @ValueSource(strings = {"NONE", "COMMIT_EXPIRED_UPLOAD"})
     void rejectsAnExpiredUpload(Mutant given) {
         start(given);
         TypedValue root = upload();
@@ -527,7 +526,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "RETIRE_CHANGED_OWNER"})
+    @ValueSource(strings = {"NONE", "RETIRE_CHANGED_OWNER"})
     void commitOfAnUploadOvertakesTheSweeper(Mutant given) {
         start(given);
         TypedValue root = upload();
@@ -539,7 +538,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_ROOT_FENCE"})
+    @ValueSource(strings = {"NONE", "SKIP_ROOT_FENCE"})
     void rootThatOneReplicaAcceptedCannotReturn(Mutant given) {
         start(given);
         TypedValue root = upload();
@@ -558,7 +557,7 @@ class PageRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SWEEP_IN_ONE_REGION"})
+    @ValueSource(strings = {"NONE", "SWEEP_IN_ONE_REGION"})
     void keepsThePagesOfARegionThatIsCutOff(Mutant given) {
         start(given, 2, ClusterScenario.CACHE);
         cluster.append(writer, A, 60);

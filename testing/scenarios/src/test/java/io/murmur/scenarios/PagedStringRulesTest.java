@@ -30,7 +30,7 @@ import java.util.Random;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies when a string may be stored in pages, and that its pages follow the rules of collections. */
 class PagedStringRulesTest {
@@ -71,7 +71,7 @@ class PagedStringRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "PAGE_TAGGED_STRING"})
+    @ValueSource(strings = {"NONE", "PAGE_TAGGED_STRING"})
     void stringWithTagsStaysFlat(Mutant mutant) {
         PagedCluster cluster = new PagedCluster(mutant, 1, ClusterScenario.CACHE);
         ClientReply.Changed record = (ClientReply.Changed) call(
@@ -172,7 +172,7 @@ class PagedStringRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "PAGE_OVERSIZED_STRING"})
+    @ValueSource(strings = {"NONE", "PAGE_OVERSIZED_STRING"})
     void stringThatIsTooLargeForAFallbackIsNotConvertedDuringACut(Mutant mutant) {
         PagedCluster cluster = new PagedCluster(mutant, 2, ClusterScenario.CACHE);
         resultOf(cluster.put(writer(cluster), KEY, TypedValue.string(new byte[(4 << 20) + 1]), 0));

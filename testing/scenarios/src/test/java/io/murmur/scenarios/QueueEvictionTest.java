@@ -56,7 +56,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that eviction removes no message of a queue (decision 0073). */
 class QueueEvictionTest {
@@ -71,7 +71,7 @@ class QueueEvictionTest {
     private static final ViewOperation RECEIVE = ViewOperation.of(Opcode.QUEUE_RECEIVE, List.of(), 1, 60_000);
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "LIST_ONLY_LOCAL_QUEUES"})
+    @ValueSource(strings = {"NONE", "LIST_ONLY_LOCAL_QUEUES"})
     void keepsQueueThatTheEvictingReplicaHasMissed(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.write(QUEUE, cluster.oldCell(queue()), cluster.replicas.subList(1, 3));
@@ -83,7 +83,7 @@ class QueueEvictionTest {
 
     /** The two replicas that list their queues are one that missed the queue, and one that alone has a newer cell. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "LIST_ONLY_OLD_QUEUES"})
+    @ValueSource(strings = {"NONE", "LIST_ONLY_OLD_QUEUES"})
     void keepsQueueWhoseFailedWriteReachedOneReplica(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         NodeId first = cluster.replicas.getFirst();
@@ -130,7 +130,7 @@ class QueueEvictionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "MISS_QUEUES_AFTER_SCAN"})
+    @ValueSource(strings = {"NONE", "MISS_QUEUES_AFTER_SCAN"})
     void keepsQueuesCreatedDuringEvictions(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, 3, 1, Eviction.LFU, MAX_ENTRIES);
         cluster.evictByAge();
@@ -154,7 +154,7 @@ class QueueEvictionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "EVICT_LOCKED_QUEUE"})
+    @ValueSource(strings = {"NONE", "EVICT_LOCKED_QUEUE"})
     void keepsQueueInsideAbandonedIntent(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         Cell.Live queue = cluster.oldCell(queue());
@@ -184,7 +184,7 @@ class QueueEvictionTest {
 
     /** One of two replicas suffices to list the queues, but not to renew them. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "EVICT_QUEUE_AFTER_FAILED_RENEWAL"})
+    @ValueSource(strings = {"NONE", "EVICT_QUEUE_AFTER_FAILED_RENEWAL"})
     void skipsOnlyThePartitionWhoseQueueCannotBeRenewed(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, 2, 1, Eviction.LRU, MAX_ENTRIES);
         cluster.write(QUEUE, cluster.oldCell(queue()), cluster.replicas);
@@ -204,7 +204,7 @@ class QueueEvictionTest {
 
     /** The test is the evicting node, and the ballot was prepared by an earlier change of the key. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_EVICTION_FENCE"})
+    @ValueSource(strings = {"NONE", "SKIP_EVICTION_FENCE"})
     void keepsQueueCreatedWithOldBallotAfterTheListing(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         for (int change = 0; change < 2; change++) {
@@ -226,7 +226,7 @@ class QueueEvictionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "BALLOT_NOT_DURABLE"})
+    @ValueSource(strings = {"NONE", "BALLOT_NOT_DURABLE"})
     void doesNotAcknowledgePlainWriteOfQueueBelowTheCutoffEvenAfterRestart(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         Cell queue = cluster.oldCell(queue());
@@ -245,7 +245,7 @@ class QueueEvictionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "LIST_ONLY_LOCAL_QUEUES"})
+    @ValueSource(strings = {"NONE", "LIST_ONLY_LOCAL_QUEUES"})
     void regionThatIsCutOffEvictsValuesButNotTheQueueOfTheOtherRegion(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, 3, 2, Eviction.LRU, MAX_ENTRIES);
         List<NodeId> local = cluster.replicasIn(true);

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules for commit log segments that overwrite the files of obsolete ones. */
 class RecycledLogTest {
@@ -48,7 +48,7 @@ class RecycledLogTest {
     private static final int SEEDS_PER_POINT = 4;
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "RENAME_SPARE_BEFORE_FSYNC", "SKIP_FSYNC_AFTER_RETIREMENT", "RECYCLE_WITHOUT_SALT"})
+    @ValueSource(strings = {"NONE", "RENAME_SPARE_BEFORE_FSYNC", "SKIP_FSYNC_AFTER_RETIREMENT", "RECYCLE_WITHOUT_SALT"})
     void powerCutDuringReuseCausesNoDamage(Mutant mutant) {
         Stream<Object> violations = afterPowerCuts(mutant).flatMap(node -> node.violations().stream());
 
@@ -60,18 +60,18 @@ class RecycledLogTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_FSYNC_AFTER_REUSE"})
+    @ValueSource(strings = {"NONE", "SKIP_FSYNC_AFTER_REUSE"})
     void powerCutDuringReuseLosesNoWrite(Mutant mutant) {
         assertThat(afterPowerCuts(mutant).allMatch(Replica::hasAcknowledgedWrites))
                 .isEqualTo(mutant == Mutant.NONE);
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "KEEP_SPARE_SEGMENTS"})
+    @ValueSource(strings = {"NONE", "KEEP_SPARE_SEGMENTS"})
     void sparesAreDeletedInsteadOfRejectingAWrite(Mutant mutant) {
         Replica node = new Replica(1, mutant, 0);
         SimulatedDisk disk = node.disk();
-        node.writeUntil(() -> disk.list("log").stream().anyMatch(Mutant::isSpare));
+        node.writeUntil(() -> disk.list("log").stream().anyMatch(StorageMutants::isSpare));
         disk.fillUpTo(disk.totalBytes() / 20 - 1_000);
 
         assertThat(node.write()).isEqualTo(mutant == Mutant.NONE);

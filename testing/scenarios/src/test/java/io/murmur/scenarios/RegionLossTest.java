@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the recovery from the loss of the region west, which has three of the five voters (decision 0057). */
 class RegionLossTest {
@@ -87,7 +87,7 @@ class RegionLossTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "RECOVER_WITHOUT_ALL_SURVIVORS"})
+    @ValueSource(strings = {"NONE", "RECOVER_WITHOUT_ALL_SURVIVORS"})
     void needsEverySurvivor(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.cutRegions();
@@ -97,7 +97,7 @@ class RegionLossTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_CATCH_UP"})
+    @ValueSource(strings = {"NONE", "SKIP_CATCH_UP"})
     void quorumWriteOnOneSurvivorIsNotLost(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.isDropped = (to, message) -> !WEST.contains(to) && !to.equals(E1) && message instanceof Message.Request;
@@ -115,7 +115,7 @@ class RegionLossTest {
 
     /** West keeps running: it decides newer rings, starts to add a node, and collects hints for east. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_THE_FENCE"})
+    @ValueSource(strings = {"NONE", "IGNORE_THE_FENCE"})
     void returningNodesStopWithoutDeliveringWrites(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.cutRegions();
@@ -139,7 +139,7 @@ class RegionLossTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRUST_FENCED_NODES"})
+    @ValueSource(strings = {"NONE", "TRUST_FENCED_NODES"})
     void survivorsIgnoreRequestsOfFencedNodes(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.cutRegions();
@@ -155,7 +155,7 @@ class RegionLossTest {
 
     /** An operator recovers both sides of a cut. West's ring is newer, and reaches east through a node that east does not know. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ACCEPT_RING_WITHOUT_FENCES"})
+    @ValueSource(strings = {"NONE", "ACCEPT_RING_WITHOUT_FENCES"})
     void rivalRecoveryDoesNotStopSurvivors(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.cutRegions();
@@ -176,7 +176,7 @@ class RegionLossTest {
 
     /** All survivors vote and lose power before any knows the result. Then west returns with a newer ring. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FORGET_RECOVERY_VOTE", "ADOPT_RING_OF_LOST_NODES"})
+    @ValueSource(strings = {"NONE", "FORGET_RECOVERY_VOTE", "ADOPT_RING_OF_LOST_NODES"})
     void unanimousVoteIsFinal(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.cutRegions();

@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies LOCAL_SERIAL and invalidation in two simulated regions of three nodes, 50 ms apart. */
@@ -118,7 +117,8 @@ class RegionRulesTest {
     @Test
     void resultReachesTheOtherRegionInOneTrip() {
         assertThat(readRemotelyAfterIncrement(Mutant.NONE)).isEqualTo("1");
-        assertThat(readRemotelyAfterIncrement(Mutant.KEEP_RESULTS_IN_REGION)).isNull();
+        assertThat(readRemotelyAfterIncrement(RegionMutants.KEEP_RESULTS_IN_REGION))
+                .isNull();
     }
 
     private static @Nullable String readRemotelyAfterIncrement(Mutant mutant) {
@@ -214,7 +214,7 @@ class RegionRulesTest {
     @Test
     void rewriteUsesAMajorityOfEachRegion() {
         assertThat(readAfterRemoteExtension(Mutant.NONE)).isNull();
-        assertThat(readAfterRemoteExtension(Mutant.IGNORE_REGIONS)).isEqualTo("7");
+        assertThat(readAfterRemoteExtension(RegionMutants.IGNORE_REGIONS)).isEqualTo("7");
     }
 
     /** Invalidates a tag on two replicas, while the other four form a majority that has not seen the invalidation. */
@@ -278,7 +278,7 @@ class RegionRulesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "OMIT_REGION_FROM_LOCKS"})
+    @ValueSource(strings = {"NONE", "OMIT_REGION_FROM_LOCKS"})
     void regionFinishesItsOwnTransactionDuringACut(Mutant mutant) {
         Cluster cluster = withAbandonedLocks(Consistency.LOCAL_SERIAL, mutant);
         cluster.cut();

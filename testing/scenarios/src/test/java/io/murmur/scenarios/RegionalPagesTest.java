@@ -25,7 +25,6 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -113,7 +112,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "RENAME_MOVES_PAGES_IN_REGIONS"})
+    @ValueSource(strings = {"NONE", "RENAME_MOVES_PAGES_IN_REGIONS"})
     void renameLeavesThePagesToAnotherRegionsChange(Mutant mutant) {
         startWithList(mutant, false);
         Runnable heal = cluster.cutRegions();
@@ -146,7 +145,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_FALLBACK"})
+    @ValueSource(strings = {"NONE", "SKIP_FALLBACK"})
     void collectionReturnsToItsLastCompleteState(Mutant mutant) {
         startWithList(mutant, true);
         cluster.dropBetweenRegions(RegionalPagesTest::carriesPages);
@@ -158,7 +157,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "CHANGE_ROOT_WITHOUT_PAGES"})
+    @ValueSource(strings = {"NONE", "CHANGE_ROOT_WITHOUT_PAGES"})
     void regionContinuesWithoutPagesThatHaveNotArrived(Mutant mutant) {
         startWithList(mutant, false);
         cluster.dropBetweenRegions(RegionalPagesTest::carriesPages);
@@ -196,7 +195,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SWEEP_PAGES_OF_FALLBACK"})
+    @ValueSource(strings = {"NONE", "SWEEP_PAGES_OF_FALLBACK"})
     void keepsThePagesOfAFallback(Mutant mutant) {
         startWithList(mutant, false);
         Set<Key> pages = cluster.pages().keySet();
@@ -209,7 +208,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "CONFIRM_CHANGED_ROOT"})
+    @ValueSource(strings = {"NONE", "CONFIRM_CHANGED_ROOT"})
     void fallbackStaysIfTheRootChangesDuringTheCheck(Mutant mutant) {
         startWithList(mutant, false);
         cluster.dropBetweenRegions(RegionalPagesTest::writesPages);
@@ -228,7 +227,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "OWNER_IN_ONE_REGION"})
+    @ValueSource(strings = {"NONE", "OWNER_IN_ONE_REGION"})
     void pagesWithoutTheirOwnerRecordDoNotCount(Mutant mutant) {
         start(1, mutant, true);
         cluster.dropBetweenRegions(RegionalPagesTest::carriesOwnerRecord);
@@ -239,7 +238,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "DELETE_REWRITTEN_PAGE"})
+    @ValueSource(strings = {"NONE", "DELETE_REWRITTEN_PAGE"})
     void deletionOfOwnerlessPagesDoesNotOvertakeAFlush(Mutant mutant) {
         start(1, mutant, true);
         cluster.dropBetweenRegions(RegionalPagesTest::carriesOwnerRecord);
@@ -270,7 +269,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRUST_PAGES_AFTER_RECOVERY"})
+    @ValueSource(strings = {"NONE", "TRUST_PAGES_AFTER_RECOVERY"})
     void changeAfterARecoveryIsNotUndone(Mutant mutant) {
         startWithList(mutant, true);
         NodeId survivor = westNodes.getLast();

@@ -31,7 +31,6 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the loop that reruns functions completes slow, large and contended requests. */
@@ -129,7 +128,7 @@ class RerunTest {
 
     /** The request is between two submissions during the partition, so no coordinator knows its age. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRUST_CONNECTION_AFTER_PARTITION"})
+    @ValueSource(strings = {"NONE", "TRUST_CONNECTION_AFTER_PARTITION"})
     void operationIsNotResubmittedAsNewAfterNetworkPartition(Mutant mutant) {
         cluster = new PagedCluster(mutant, 1, ClusterScenario.CACHE);
         CompletableFuture<Void> work = new CompletableFuture<>();
@@ -191,7 +190,7 @@ class RerunTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "OUTLIVE_PAGE_LEASE"})
+    @ValueSource(strings = {"NONE", "OUTLIVE_PAGE_LEASE"})
     void transactionDoesNotOutliveTheLeaseOfItsPages(Mutant given) {
         cluster = new PagedCluster(given, 1, ClusterScenario.CACHE);
         List<CasOutcome<Boolean>> outcomes = new ArrayList<>();

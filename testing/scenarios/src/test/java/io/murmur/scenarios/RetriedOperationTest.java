@@ -86,7 +86,7 @@ class RetriedOperationTest {
 
     @Test
     void mutantWithoutHistoryCannotDetermineTheOutcome() {
-        Client client = new Client(1, Mutant.OMIT_KEY_HISTORY);
+        Client client = new Client(1, ExactlyOnceMutants.OMIT_KEY_HISTORY);
         client.run(PUT);
 
         assertThat(client.incrementDuringPause()).isInstanceOf(Unknown.class);
@@ -94,7 +94,7 @@ class RetriedOperationTest {
 
     @Test
     void mutantThatIgnoresOverwrittenResultsIncrementsTwice() {
-        assertThat(new Client(1, Mutant.IGNORE_OVERWRITTEN_RESULTS).retryAfterOverwrite())
+        assertThat(new Client(1, ExactlyOnceMutants.IGNORE_OVERWRITTEN_RESULTS).retryAfterOverwrite())
                 .isEqualTo(new Done("11"));
     }
 

@@ -43,7 +43,7 @@ class SimulationCommandTest {
                         .getCommandSpec()
                         .findOption("--bug")
                         .description());
-        assertThat(help).contains(Mutant.SKIP_FSYNC.name());
+        assertThat(help).contains(StorageMutants.SKIP_FSYNC.name());
         matches(NAME, help).forEach(name -> commands.add("--bug " + name));
         return commands.stream().distinct();
     }
@@ -89,7 +89,7 @@ class SimulationCommandTest {
     @Test
     void mutantWithoutSeedNamesItsTest() {
         assertThatThrownBy(() -> select("--changes --bug SKIP_CLEANUP 200"))
-                .hasMessageContaining("-Dtest='" + Mutant.SKIP_CLEANUP.test());
+                .hasMessageContaining("-Dtest='" + RingChangeMutants.SKIP_CLEANUP.test());
     }
 
     @ParameterizedTest

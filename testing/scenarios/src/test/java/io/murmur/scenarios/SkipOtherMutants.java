@@ -15,8 +15,7 @@ public final class SkipOtherMutants implements InvocationInterceptor {
     public void interceptTestTemplateMethod(
             Invocation<Void> invocation, ReflectiveInvocationContext<Method> method, ExtensionContext context)
             throws Throwable {
-        if (method.getArguments().stream()
-                .anyMatch(it -> it instanceof Mutant given && given.unlessDisabled() == given)) {
+        if (method.getArguments().stream().anyMatch(it -> it instanceof Mutant given && !given.isDisabled())) {
             invocation.skip();
         } else {
             invocation.proceed();

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -63,7 +62,7 @@ class SlowNodesTest {
     private static final int NEWER = 100;
 
     private TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-    private Mutant mutant = Mutant.NONE;
+    private Mutation mutation = Mutation.NONE;
     private boolean isConnected = true;
 
     /** The ways to change a key. The first two set it to 1, and the others increment it. */
@@ -80,15 +79,15 @@ class SlowNodesTest {
     }
 
     static Stream<Arguments> waitingCommands() {
-        return commands(Mutant.IGNORE_WAITING_CLIENT);
+        return commands(PaxosMutants.IGNORE_WAITING_CLIENT);
     }
 
     static Stream<Arguments> abandonedCommands() {
-        return commands(Mutant.IGNORE_DISCONNECTED_CLIENT);
+        return commands(PaxosMutants.IGNORE_DISCONNECTED_CLIENT);
     }
 
     static Stream<Arguments> partitionedCommands() {
-        return commands(Mutant.TRUST_CONNECTION_AFTER_PARTITION);
+        return commands(PaxosMutants.TRUST_CONNECTION_AFTER_PARTITION);
     }
 
     static LongStream manySeeds() {
@@ -203,7 +202,7 @@ class SlowNodesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "BYPASS_ADMISSION_QUEUE"})
+    @ValueSource(strings = {"NONE", "BYPASS_ADMISSION_QUEUE"})
     void commandsBeyondThePendingLimitWaitTheirTurn(Mutant applied) {
         use(applied);
         // Each node has up to three shards, and one key has one shard.
@@ -221,7 +220,7 @@ class SlowNodesTest {
 
     /** The round trips exceed the initial timeout of a Paxos round. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FORGET_ROUND_TRIPS"})
+    @ValueSource(strings = {"NONE", "FORGET_ROUND_TRIPS"})
     void roundsAreNotRepeatedOnASlowNetwork(Mutant applied) {
         use(applied);
         Duration roundTrip = Duration.ofMillis(600);
@@ -262,7 +261,7 @@ class SlowNodesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "OMIT_PROPOSER_PRIORITY"})
+    @ValueSource(strings = {"NONE", "OMIT_PROPOSER_PRIORITY"})
     void slowNodeGetsItsTurnOnABusyKey(Mutant applied) {
         use(applied);
         cluster.repeat(() -> send(SECOND, Command.ATOMIC, A));
@@ -275,7 +274,7 @@ class SlowNodesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "UNBOUNDED_BATCH_DELAY"})
+    @ValueSource(strings = {"NONE", "UNBOUNDED_BATCH_DELAY"})
     void operationDoesNotWaitForClientsThatNeverReturn(Mutant applied) {
         use(applied);
         Stream.generate(() -> cluster.incrementOne(FIRST, A)).limit(8).toList().forEach(Pending::result);
@@ -357,7 +356,7 @@ class SlowNodesTest {
     }
 
     private void use(Mutant applied) {
-        mutant = applied.unlessDisabled();
+        mutation = applied.mutation();
         cluster = new TransactionCluster(applied);
     }
 
@@ -394,7 +393,7 @@ class SlowNodesTest {
                                             0,
                                             command == Command.PLAIN ? Consistency.TWO : Consistency.QUORUM),
                                     now,
-                                    mutant.mutateRequester(client),
+                                    mutation.mutateRequester(client),
                                     Runnable::run,
                                     reply -> callback.accept(
                                             ((ClientReply.One) reply).result() instanceof ClientReply.Failed failed
@@ -412,7 +411,7 @@ class SlowNodesTest {
                                             now,
                                             deadline,
                                             null,
-                                            mutant.mutateRequester(client),
+                                            mutation.mutateRequester(client),
                                             function),
                                     Runnable::run,
                                     callback);

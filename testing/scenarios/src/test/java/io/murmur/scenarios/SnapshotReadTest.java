@@ -28,7 +28,6 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules that make multi-key reads atomic, and counts their round trips. */
@@ -107,7 +106,7 @@ class SnapshotReadTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRUST_SECOND_ROUND"})
+    @ValueSource(strings = {"NONE", "TRUST_SECOND_ROUND"})
     void usesTransactionIfKeysChangeInBothRounds(Mutant mutant) {
         TransactionCluster cluster = quietCluster(mutant, 3);
         SlowRead read = new SlowRead(cluster, mutant, FIRST);
@@ -136,7 +135,7 @@ class SnapshotReadTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "OMIT_CLEAR_TIMES"})
+    @ValueSource(strings = {"NONE", "OMIT_CLEAR_TIMES"})
     void clearCountsAsChange(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         cluster.increment(SECOND, BOTH).result();
@@ -150,7 +149,7 @@ class SnapshotReadTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REUSE_PROCESS_ID"})
+    @ValueSource(strings = {"NONE", "REUSE_PROCESS_ID"})
     void restartDoesNotMakeCellsLookOld(Mutant mutant) {
         TransactionCluster cluster = quietCluster(mutant, 4);
         List<NodeId> replicas = cluster.replicasOf(B);
@@ -170,7 +169,7 @@ class SnapshotReadTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_EXPIRY_DURING_READ"})
+    @ValueSource(strings = {"NONE", "IGNORE_EXPIRY_DURING_READ"})
     void keysExpireTogether(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         long expiryMillis =
@@ -256,8 +255,8 @@ class SnapshotReadTest {
             List<SimulatedMultiKeyRead> started = new ArrayList<>();
             this.result = cluster.start(
                     node,
-                    (process, callback) ->
-                            started.add(new SimulatedMultiKeyRead(process, mutant, BOTH, TIMEOUT, callback)));
+                    (process, callback) -> started.add(
+                            new SimulatedMultiKeyRead(process, mutant.mutation(), BOTH, TIMEOUT, callback)));
             cluster.await(() -> !started.isEmpty());
             this.read = started.getFirst();
             readKey(0);

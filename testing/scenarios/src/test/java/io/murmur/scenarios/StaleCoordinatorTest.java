@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies atomic operations whose coordinator's replica has missed a write or an operation. */
 class StaleCoordinatorTest {
@@ -46,14 +46,14 @@ class StaleCoordinatorTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"IGNORE_ACCEPT_CONDITION", "STORE_UNCONFIRMED_BATCH"})
+    @ValueSource(strings = {"IGNORE_ACCEPT_CONDITION", "STORE_UNCONFIRMED_BATCH"})
     void mutantAcquiresTakenLock(Mutant mutant) {
         assertThat(withMissedLock(mutant).isApplied(LOCK, ACQUIRE)).isTrue();
     }
 
     /** The proposal of an idle shard waits for a durable promise, and is not part of a batch. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "STORE_UNCONFIRMED_PROPOSAL"})
+    @ValueSource(strings = {"NONE", "STORE_UNCONFIRMED_PROPOSAL"})
     void idleCoordinatorDoesNotAcquireTakenLock(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         cluster.storeLock(MEMBERS.subList(1, 3));
@@ -68,7 +68,7 @@ class StaleCoordinatorTest {
 
     @Test
     void mutantReportsPresentKeyAsAbsent() {
-        assertThat(withMissedLock(Mutant.CONFIRM_EVERY_ABSENCE).isApplied(LOCK, REPLACE))
+        assertThat(withMissedLock(PaxosMutants.CONFIRM_EVERY_ABSENCE).isApplied(LOCK, REPLACE))
                 .isFalse();
     }
 
@@ -107,7 +107,7 @@ class StaleCoordinatorTest {
 
     /** The test is a coordinator of release 0.2.0, which skips the prepare phase without searching the ancestry. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ACCEPT_KNOWN_OPERATION"})
+    @ValueSource(strings = {"NONE", "ACCEPT_KNOWN_OPERATION"})
     void peerRejectsKnownOperationBeforeClusterVersion6(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, RING.withVersion(ClusterVersion.V5));
         Member peer = MEMBERS.getLast();

@@ -95,7 +95,7 @@ class TagRecordsTest {
     @Test
     void recordIsExtendedWithTheTtlOfAnEntry() {
         assertThat(survivesWithLongerTtl(Mutant.NONE)).isTrue();
-        assertThat(survivesWithLongerTtl(Mutant.SKIP_TAG_EXTENSION)).isFalse();
+        assertThat(survivesWithLongerTtl(TagMutants.SKIP_TAG_EXTENSION)).isFalse();
     }
 
     private static boolean survivesWithLongerTtl(Mutant mutant) {
@@ -115,7 +115,7 @@ class TagRecordsTest {
     @Test
     void replicaThatMissedTheInvalidationServesNoStaleEntry() {
         assertThat(isServedByStaleReplica(Mutant.NONE)).isFalse();
-        assertThat(isServedByStaleReplica(Mutant.READ_TAGS_AT_ONE)).isTrue();
+        assertThat(isServedByStaleReplica(TagMutants.READ_TAGS_AT_ONE)).isTrue();
     }
 
     private static boolean isServedByStaleReplica(Mutant mutant) {

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -156,7 +155,7 @@ class TransactionFailureTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "KEEP_EXPIRED_LOCKS"})
+    @ValueSource(strings = {"NONE", "KEEP_EXPIRED_LOCKS"})
     void locksOfDeadCoordinatorExpire(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         cluster.transactAsync(FIRST, BOTH, view -> new CompletableFuture<Boolean>());
@@ -328,7 +327,7 @@ class TransactionFailureTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "HOLD_LOCKS_DURING_OUTAGE"})
+    @ValueSource(strings = {"NONE", "HOLD_LOCKS_DURING_OUTAGE"})
     void requestForSilentPartitionGivesUpItsOtherLocks(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant, 5, 1);
         Key healthy = disablePartitionOfB(cluster, false).getFirst();

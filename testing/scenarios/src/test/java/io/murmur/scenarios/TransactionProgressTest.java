@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -142,7 +141,7 @@ class TransactionProgressTest {
      * first, so that all its competitors are younger.
      */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "PREFER_YOUNGER_TRANSACTIONS"})
+    @ValueSource(strings = {"NONE", "PREFER_YOUNGER_TRANSACTIONS"})
     void largeTransactionCompletesAmongSmallOnes(Mutant mutant) {
         assertThat(IntStream.rangeClosed(1, 4).allMatch(seed -> completesAmongSmallOnes(mutant, seed)))
                 .isEqualTo(mutant == Mutant.NONE);
@@ -176,7 +175,7 @@ class TransactionProgressTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_WOUNDS"})
+    @ValueSource(strings = {"NONE", "IGNORE_WOUNDS"})
     void transactionsThatLockInOppositeOrderDoNotDeadlock(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Duration work = Duration.ofMillis(10);
@@ -245,7 +244,7 @@ class TransactionProgressTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "IGNORE_LOCK_RENEWALS"})
+    @ValueSource(strings = {"NONE", "IGNORE_LOCK_RENEWALS"})
     void functionKeepsItsLocksForLongerThanTheLease(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Pending<List<Integer>> slow =
@@ -261,7 +260,7 @@ class TransactionProgressTest {
 
     /** A real coordinator stalls while it creates the intents of 100,000 keys, or of 64 MiB. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "NEVER_LENGTHEN_LEASE"})
+    @ValueSource(strings = {"NONE", "NEVER_LENGTHEN_LEASE"})
     void completesAlthoughEachAttemptStallsItsCoordinator(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Duration stall = Duration.ofMillis(800);

@@ -38,7 +38,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules that keep transactions strictly serializable, even if their locks expire. */
 class TransactionSafetyTest {
@@ -85,7 +85,7 @@ class TransactionSafetyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_READ_VALIDATION"})
+    @ValueSource(strings = {"NONE", "SKIP_READ_VALIDATION"})
     void readOnlyTransactionSeesAllOrNothingOfAnother(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Hold renewals = cluster.dropRenewals();
@@ -104,7 +104,7 @@ class TransactionSafetyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_REWRITE_OF_READ_KEY"})
+    @ValueSource(strings = {"NONE", "SKIP_REWRITE_OF_READ_KEY"})
     void valueOfOneReplicaStaysOnceItWasRead(Mutant mutant) {
         TransactionCluster cluster = withValueOnFirstReplica(mutant);
         assertThat(cluster.read(BOTH)).containsExactly(7, 0);
@@ -117,7 +117,7 @@ class TransactionSafetyTest {
 
     /** The rewrite on one replica would otherwise replace a write that the other two have acknowledged. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "WITHDRAW_USED_PROMISES"})
+    @ValueSource(strings = {"NONE", "WITHDRAW_USED_PROMISES"})
     void abortKeepsThePromiseOfAnIncompleteRewrite(Mutant mutant) {
         TransactionCluster cluster = withValueOnFirstReplica(mutant);
         Hold rewrites = cluster.hold(sent -> sent.is(REWRITE) && !sent.to().equals(FIRST));
@@ -169,7 +169,7 @@ class TransactionSafetyTest {
 
     /** The write has a version between the two ballots of the transaction. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ROLL_BACK_WITHOUT_MAJORITY"})
+    @ValueSource(strings = {"NONE", "ROLL_BACK_WITHOUT_MAJORITY"})
     void rollbackOfMinorityIntentLosesNoWrite(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Hold renewals = cluster.dropRenewals();
@@ -193,7 +193,7 @@ class TransactionSafetyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ACCEPT_WRONG_GUESS"})
+    @ValueSource(strings = {"NONE", "ACCEPT_WRONG_GUESS"})
     void rerunsAfterWrongGuess(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Hold missed = cluster.hold(sent -> sent.to().equals(FIRST));
@@ -207,7 +207,7 @@ class TransactionSafetyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ABORT_OVERWRITES_COMMIT", "DECIDE_IN_CLEARED_CACHE"})
+    @ValueSource(strings = {"NONE", "ABORT_OVERWRITES_COMMIT", "DECIDE_IN_CLEARED_CACHE"})
     void commitSurvivesItsCoordinatorAndAClearOfAnotherCache(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Key other = Key.of(ClusterScenario.SMALL.name(), "b");
@@ -225,7 +225,7 @@ class TransactionSafetyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "COMMIT_OVERWRITES_ABORT"})
+    @ValueSource(strings = {"NONE", "COMMIT_OVERWRITES_ABORT"})
     void abortedTransactionCannotCommit(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         Hold renewals = cluster.dropRenewals();
@@ -245,7 +245,7 @@ class TransactionSafetyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REUSE_RECORD_BEFORE_RELEASE"})
+    @ValueSource(strings = {"NONE", "REUSE_RECORD_BEFORE_RELEASE"})
     void decisionStaysUntilTheLastIntentIsReplaced(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
@@ -260,7 +260,7 @@ class TransactionSafetyTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_HINT_OF_FINAL_VALUE"})
+    @ValueSource(strings = {"NONE", "SKIP_HINT_OF_FINAL_VALUE"})
     void replicaThatMissedTheFinalValueGetsAHint(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
         cluster.hold(sent -> sent.is(RELEASE) && sent.to().equals(THIRD));

@@ -254,7 +254,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REJECT_DUPLICATE_TRANSFER"})
+    @ValueSource(strings = {"NONE", "REJECT_DUPLICATE_TRANSFER"})
     void duplicateOfAcceptedTransferIsIgnored(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         Hold transfer = cluster.hold(Sent::isTransfer);
@@ -272,7 +272,7 @@ class TransactionTransferTest {
 
     /** The first copy appears to come from a newer ring, as if the recipient got that ring between the copies. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FORGET_REJECTED_TRANSFER"})
+    @ValueSource(strings = {"NONE", "FORGET_REJECTED_TRANSFER"})
     void rejectionIsFinal(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         Hold transfer = cluster.hold(Sent::isTransfer);
@@ -291,7 +291,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ASSUME_ABORT_OF_SILENT_TRANSFER"})
+    @ValueSource(strings = {"NONE", "ASSUME_ABORT_OF_SILENT_TRANSFER"})
     void senderReadsTheOutcomeThatItMissed(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         cluster.hold(sent -> sent.message() instanceof Progress);
@@ -300,7 +300,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SKIP_TRANSFER_HEARTBEAT"})
+    @ValueSource(strings = {"NONE", "SKIP_TRANSFER_HEARTBEAT"})
     void senderWaitsForASlowCommit(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         Hold validation = cluster.hold(sent -> sent.is(VALIDATE) && sent.from().equals(THIRD));
@@ -314,7 +314,7 @@ class TransactionTransferTest {
 
     /** The leases of the pages that the request has stored may have ended by then. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "COMMIT_AFTER_SENDER_TIMEOUT"})
+    @ValueSource(strings = {"NONE", "COMMIT_AFTER_SENDER_TIMEOUT"})
     void requestThatHasTimedOutDoesNotCommitMuchLater(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         Hold validation = cluster.hold(sent -> sent.is(VALIDATE) && sent.from().equals(SECOND));
@@ -405,7 +405,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRANSFER_TO_SILENT_WAITER"})
+    @ValueSource(strings = {"NONE", "TRANSFER_TO_SILENT_WAITER"})
     void deadWaiterGetsNoTransfer(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         Runnable unblock = block(cluster, BOTH);
@@ -424,7 +424,7 @@ class TransactionTransferTest {
     // ---- the decision record
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "REUSE_RECORD_AFTER_TRANSFER"})
+    @ValueSource(strings = {"NONE", "REUSE_RECORD_AFTER_TRANSFER"})
     void recordIsNotReusedBeforeTheRelease(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
@@ -480,7 +480,7 @@ class TransactionTransferTest {
 
     /** The new replicas have promised nothing, so they accept an increment whose ballot is below the sender's. */
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRANSFER_ACROSS_EPOCHS"})
+    @ValueSource(strings = {"NONE", "TRANSFER_ACROSS_EPOCHS"})
     void promisesOfPreviousReplicasAreNotUsed(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 6);
         List<NodeId> next = cluster.world.nodes().subList(3, 6);
@@ -524,7 +524,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRANSFER_AFTER_RESTART"})
+    @ValueSource(strings = {"NONE", "TRANSFER_AFTER_RESTART"})
     void restartedBatchAcceptsNoTransfer(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
 
@@ -538,7 +538,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "WAIT_FOR_SLOW_RECIPIENT"})
+    @ValueSource(strings = {"NONE", "WAIT_FOR_SLOW_RECIPIENT"})
     void slowFunctionOfTheRecipientDelaysTheSendersOnlyBriefly(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
 
@@ -554,7 +554,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "SHARE_WAIT_FOR_LOCK"})
+    @ValueSource(strings = {"NONE", "SHARE_WAIT_FOR_LOCK"})
     void lockThatOnlyTheRecipientNeedsDelaysTheSenderOnlyBriefly(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         cluster.transactAsync(THIRD, List.of(C), cluster.slowly(Duration.ofSeconds(1), List.of(), List.of(C)));
@@ -567,7 +567,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "FORGET_WOUND_IN_TRANSFER"})
+    @ValueSource(strings = {"NONE", "FORGET_WOUND_IN_TRANSFER"})
     void recipientGivesWayToTheTransactionThatWoundedTheSender(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         CompletableFuture<Boolean> gate = new CompletableFuture<>();
@@ -696,7 +696,7 @@ class TransactionTransferTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "TRUST_TAGS_OF_SENDER"})
+    @ValueSource(strings = {"NONE", "TRUST_TAGS_OF_SENDER"})
     void requestThatJoinsAfterAnInvalidationDoesNotSeeTheTaggedValue(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
         String tag = "tag";

@@ -21,7 +21,7 @@ class TtlOperationsTest {
     @Test
     void updatedValueExpiresAtItsOriginalTime() {
         assertThat(survivesUpdates(Mutant.NONE)).isFalse();
-        assertThat(survivesUpdates(Mutant.REPLACE_DROPS_TTL)).isTrue();
+        assertThat(survivesUpdates(PaxosMutants.REPLACE_DROPS_TTL)).isTrue();
     }
 
     private static boolean survivesUpdates(Mutant mutant) {
@@ -39,7 +39,8 @@ class TtlOperationsTest {
     @Test
     void retriedTouchOfLargeValueSucceedsWithoutUndoingALaterTtlChange() {
         assertThat(survivesRetriedTouch(Mutant.NONE)).isTrue();
-        assertThat(survivesRetriedTouch(Mutant.REPEAT_RETRIED_TOUCH)).isFalse();
+        assertThat(survivesRetriedTouch(ExactlyOnceMutants.REPEAT_RETRIED_TOUCH))
+                .isFalse();
     }
 
     private static boolean survivesRetriedTouch(Mutant mutant) {

@@ -35,7 +35,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Verifies that a QUORUM read returns only a chosen cell, even if the replicas no longer have their promises.
@@ -56,7 +56,7 @@ class UnsettledCellTest {
     private static final List<Key> KEYS = TransactionCluster.keys(12);
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "RESTART_SETTLES_CELL"})
+    @ValueSource(strings = {"NONE", "RESTART_SETTLES_CELL"})
     void readIsNotUndoneAfterRestart(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         Key key = KEYS.getFirst();
@@ -72,7 +72,7 @@ class UnsettledCellTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "STREAMING_SETTLES_CELL"})
+    @ValueSource(strings = {"NONE", "STREAMING_SETTLES_CELL"})
     void readIsNotUndoneAfterJoin(Mutant mutant) {
         Cluster cluster = new Cluster(mutant);
         KEYS.forEach(cluster::race);

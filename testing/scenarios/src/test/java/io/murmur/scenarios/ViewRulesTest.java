@@ -32,9 +32,10 @@ class ViewRulesTest {
     @Test
     void retryThatStopsForMissingPagesIsAppliedOnce() {
         assertThat(incrementThroughColdNode(Mutant.NONE)).containsExactly(8L, 8L, 8L, 9L);
-        assertThat(incrementThroughColdNode(Mutant.REPEAT_RETRIED_VIEW_OPERATION))
+        assertThat(incrementThroughColdNode(ViewMutants.REPEAT_RETRIED_VIEW_OPERATION))
                 .containsExactly(8L, 9L, 10L, 11L);
-        assertThat(incrementThroughColdNode(Mutant.RECORD_POSTPONED_ATTEMPT)).containsExactly(0L, 0L, 0L, 8L);
+        assertThat(incrementThroughColdNode(ViewMutants.RECORD_POSTPONED_ATTEMPT))
+                .containsExactly(0L, 0L, 0L, 8L);
     }
 
     /** Returns the results of a retry, its delayed first attempt, a retry after a crash, and a new increment. */
@@ -189,7 +190,7 @@ class ViewRulesTest {
     @Test
     void retriedStoreOfACombinationIsAppliedOnce() {
         assertThat(sizeAfterLateRetryOfStore(Mutant.NONE)).isEqualTo(200);
-        assertThat(sizeAfterLateRetryOfStore(Mutant.REPEAT_RETRIED_VIEW_OPERATION))
+        assertThat(sizeAfterLateRetryOfStore(ViewMutants.REPEAT_RETRIED_VIEW_OPERATION))
                 .isZero();
     }
 
@@ -213,7 +214,7 @@ class ViewRulesTest {
     @Test
     void onlyOneOfTwoConditionalChangesOfAFieldIsApplied() {
         assertThat(replaceTwice(Mutant.NONE)).containsExactlyInAnyOrder(0L, 1L);
-        assertThat(replaceTwice(Mutant.IGNORE_EXPECTED_FIELD_VALUE)).containsExactly(1L, 1L);
+        assertThat(replaceTwice(ViewMutants.IGNORE_EXPECTED_FIELD_VALUE)).containsExactly(1L, 1L);
     }
 
     /** Returns the results of two concurrent changes, through different nodes, that expect the same value. */
@@ -236,7 +237,7 @@ class ViewRulesTest {
     @Test
     void waitingClientThatNeverReturnsTakesNoListElement() {
         assertThat(sizeAfterTwoWaits(Mutant.NONE)).isEqualTo(1);
-        assertThat(sizeAfterTwoWaits(Mutant.POP_FOR_WAITING_CLIENT)).isZero();
+        assertThat(sizeAfterTwoWaits(ViewMutants.POP_FOR_WAITING_CLIENT)).isZero();
     }
 
     /** Returns the size of a list of one element, after two clients have waited without requesting the element. */

@@ -54,12 +54,14 @@ class WatchTest {
 
     @Test
     void mutantThatComparesValuesMissesChanges() {
-        assertThat(new Run(1, Mutant.WATCH_COMPARES_VALUES).errors()).contains(MISSED);
+        assertThat(new Run(1, TransactionMutants.WATCH_COMPARES_VALUES).errors())
+                .contains(MISSED);
     }
 
     @Test
     void mutantThatComparesVersionsAbortsAfterReads() {
-        assertThat(new Run(1, Mutant.REWRITE_COUNTS_AS_CHANGE).errors()).contains(ABORTED);
+        assertThat(new Run(1, TransactionMutants.REWRITE_COUNTS_AS_CHANGE).errors())
+                .contains(ABORTED);
     }
 
     private static final class Run {

@@ -1,0 +1,35 @@
+package io.murmur.scenarios;
+
+import io.murmur.cluster.PaxosPromises;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import java.util.function.Consumer;
+
+/** Forwards to other promises. */
+abstract class AlteredPromises implements PaxosPromises {
+    private final PaxosPromises promises;
+
+    AlteredPromises(PaxosPromises promises) {
+        this.promises = promises;
+    }
+
+    @Override
+    public long timestamp() {
+        return promises.timestamp();
+    }
+
+    @Override
+    public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
+        promises.raiseFloor(firstSlot, lastSlot, timestamp, callback);
+    }
+
+    @Override
+    public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
+        promises.fence(cache, timestamp, callback);
+    }
+
+    @Override
+    public Cell beforeWrite(Key key, Cell cell) {
+        return promises.beforeWrite(key, cell);
+    }
+}

@@ -1,0 +1,90 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.Mutations.onSent;
+
+import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.VersionMessage;
+import io.murmur.membership.IdentityVerifier;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Message;
+import io.murmur.simulation.NodeEnvironment;
+import io.murmur.simulation.SimulatedProcess;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Mutants of membership: failure detection, node identity and cluster versions. */
+final class MembershipMutants {
+
+    /** A node ignores the reconnection of a peer that it considers dead, and waits for gossip to revive the peer. */
+    static final Mutant IGNORE_RECONNECTION = new Mutant(Scenario.CUTS, new Mutation() {
+        @Override
+        boolean noticesReconnection(NodeId connected) {
+            return false;
+        }
+    });
+
+    /** A restart discards the node's pledge, so it can be rolled back while an upgrade is being finalized. */
+    static final Mutant FORGET_VERSION_PLEDGE =
+            new Mutant("FinalizationTest#mutantAllowsRollbackAfterPledge", new Mutation() {
+                @Override
+                NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process)
+                        throws IOException {
+                    environment.disk().delete("ring/pledge");
+                    return environment;
+                }
+            });
+
+    /** Finalization counts any reply as support for the new cluster version. */
+    static final Mutant FINALIZE_WITH_OUTDATED_NODE = new Mutant(
+            "FinalizationTest#mutantFinalizesWithOutdatedMember",
+            onSent(
+                    VersionMessage.Supported.class,
+                    message -> new VersionMessage.Supported(message.id(), ClusterVersion.KNOWN)));
+
+    /** The first ring is announced with the newest cluster version, even if a founder does not support it. */
+    static final Mutant FOUND_WITH_NEWEST_VERSION = new Mutant(
+            "FinalizationTest#mutantSendsNewestVersionToOutdatedFounder",
+            onSent(
+                    Message.class,
+                    message -> message instanceof RingMessage.Decided(long id, Ring ring) && ring.epoch() == 1
+                            ? new RingMessage.Decided(id, ring.withVersion(ClusterVersion.TEST_ONLY))
+                            : message));
+
+    /** The first ring does not record the settings that all nodes must share. */
+    static final Mutant OMIT_FIXED_SETTINGS =
+            new Mutant("ConflictingSettingsTest#mutantAdmitsNodeWithDifferentHintWindow", new Mutation() {
+                @Override
+                Map<String, String> mutateFixedSettings(Map<String, String> settings) {
+                    return Map.of();
+                }
+            });
+
+    /** A node accepts handshakes and rings from other clusters. */
+    static final Mutant ACCEPT_FOREIGN_CLUSTER = new Mutant(Scenario.IDENTITY, new Mutation() {
+        @Override
+        boolean acceptsAnyCluster() {
+            return true;
+        }
+
+        @Override
+        RingMessage mutateRingMessage(RingMessage message, @Nullable ClusterId localCluster) {
+            return message instanceof RingMessage.Decided decided && localCluster != null
+                    ? new RingMessage.Decided(decided.id(), decided.ring().withCluster(localCluster))
+                    : message;
+        }
+    });
+
+    /** A node accepts every identity claim, including one from a copied data directory. */
+    static final Mutant ACCEPT_COPIED_NODE = new Mutant(Scenario.IDENTITY, new Mutation() {
+        @Override
+        IdentityVerifier.Verdict mutateVerdict(IdentityVerifier.Verdict verdict) {
+            return IdentityVerifier.Verdict.HOLDER;
+        }
+    });
+
+    private MembershipMutants() {}
+}

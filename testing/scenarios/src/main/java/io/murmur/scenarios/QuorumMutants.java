@@ -1,0 +1,233 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.Mutations.anHourBehindIn;
+import static io.murmur.scenarios.Mutations.onClientRequest;
+import static io.murmur.scenarios.Mutations.onNetwork;
+import static io.murmur.scenarios.Mutations.onPeerReply;
+import static io.murmur.scenarios.Mutations.onPutOrigin;
+import static io.murmur.scenarios.Mutations.onSent;
+import static io.murmur.scenarios.Mutations.onStorage;
+
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.WritesStored;
+import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
+import io.murmur.model.Durability;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.NodeEnvironment;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Mutants of plain reads and writes, including restamping. */
+final class QuorumMutants {
+
+    /** A write completes with one acknowledgement fewer than its consistency level requires. */
+    static final Mutant ONE_ACKNOWLEDGEMENT_SHORT = new Mutant(Scenario.CLUSTER, new Mutation() {
+        @Override
+        ClientRequest mutateClientRequest(ClientRequest request, NodeEnvironment environment) {
+            return switch (request) {
+                case ClientRequest.Put put ->
+                    new ClientRequest.Put(
+                            put.id(),
+                            put.epoch(),
+                            put.deadlineNanos(),
+                            put.key(),
+                            put.value(),
+                            put.timeToLiveMillis(),
+                            oneLess(put.level(), put.key(), environment),
+                            put.sloppy(),
+                            put.traced(),
+                            put.origin());
+                case ClientRequest.Delete delete ->
+                    new ClientRequest.Delete(
+                            delete.id(),
+                            delete.epoch(),
+                            delete.deadlineNanos(),
+                            delete.key(),
+                            oneLess(delete.level(), delete.key(), environment),
+                            delete.sloppy(),
+                            delete.traced(),
+                            delete.origin());
+                default -> request;
+            };
+        }
+    });
+
+    /** Read repair treats stale replicas as repaired without writing to them. */
+    static final Mutant SKIP_READ_REPAIR = new Mutant(Scenario.CLUSTER, onNetwork((peer, message) -> {
+        if (message instanceof PeerRequest.Write write && write.origin() == null) {
+            peer.forgeReply(new PeerReply.WriteReply(write.id(), write.epoch(), null));
+        } else {
+            peer.send(message);
+        }
+    }));
+
+    /** A replica reports that all digests of a batched read match. */
+    static final Mutant IGNORE_DIGEST_MISMATCH = new Mutant(
+            Scenario.CLUSTER,
+            onSent(
+                    DigestsCompared.class,
+                    compared -> new DigestsCompared(
+                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0)));
+
+    /** A write batch counts as acknowledged as soon as it is sent. */
+    static final Mutant ACKNOWLEDGE_BATCH_ON_SEND = new Mutant(Scenario.CLUSTER, onNetwork((peer, message) -> {
+        peer.send(message);
+        if (message instanceof StoreWrites batch) {
+            peer.forgeReply(new WritesStored(batch.id(), batch.epoch(), -1L));
+        }
+    }));
+
+    /** A batched write is acknowledged normally even if the replica holds a newer cell. */
+    static final Mutant SKIP_RESTAMP_IN_BATCH = new Mutant(Scenario.CLUSTER, onPeerReply((request, reply) -> {
+        boolean isPart = PeerCalls.partId(reply.id(), PeerCalls.partOf(reply.id())) == reply.id();
+        return isPart && reply instanceof PeerReply.WriteReply
+                ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
+                : reply;
+    }));
+
+    /** A replica stores the cell that arrived last instead of the cell with the highest version. */
+    static final Mutant LAST_ARRIVAL_WINS =
+            new Mutant(Scenario.CLUSTER, onStorage(storage -> new AlteredStorage(storage) {
+                @Override
+                public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+                    storage.read(key, outcome -> {
+                        Cell held = outcome instanceof ReadOutcome.Found found ? found.cell() : null;
+                        Cell winner = held != null && held.version().isAfter(cell.version()) ? above(held, cell) : cell;
+                        storage.write(
+                                key,
+                                winner,
+                                durability,
+                                written -> callback.accept(
+                                        written instanceof WriteOutcome.Stored
+                                                ? new WriteOutcome.Stored(cell)
+                                                : written));
+                    });
+                }
+            }));
+
+    /** A write that finds a higher version on a replica succeeds without being restamped. */
+    static final Mutant SKIP_RESTAMP = new Mutant(Scenario.CLUSTER, onStorage(storage -> new AlteredStorage(storage) {
+        @Override
+        public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
+            storage.write(
+                    key,
+                    cell,
+                    durability,
+                    written -> callback.accept(
+                            written instanceof WriteOutcome.Stored ? new WriteOutcome.Stored(cell) : written));
+        }
+    }));
+
+    /** A read at QUORUM reports an expiry by its coordinator's clock alone, as a read of two replicas does. */
+    static final Mutant REPORT_UNCONFIRMED_EXPIRY = new Mutant(
+            "ExpiryRulesTest#expiredValueDoesNotReturnOnSlowerNode",
+            onClientRequest(
+                    ClientRequest.Get.class,
+                    get -> new ClientRequest.Get(
+                            get.id(), get.epoch(), get.deadlineNanos(), get.key(), Consistency.TWO)));
+
+    /** A coordinator restamps a client's first attempt without waiting for the other replicas. */
+    static final Mutant RESTAMP_BEFORE_QUORUM_REPLIES =
+            new Mutant("IsolatedCoordinatorTest#mutantRestoresOverwrittenValue", onNetwork((peer, message) -> {
+                if (message instanceof StoreWrites batch) {
+                    for (PeerRequest.Store store : batch.writes()) {
+                        if (store instanceof PeerRequest.Write write
+                                && write.origin() != null
+                                && !write.origin().isRetry()) {
+                            PeerReply superseded = new PeerReply.WriteReply(
+                                    write.id(), write.epoch(), write.cell().version());
+                            peer.forgeReply(superseded);
+                        }
+                    }
+                }
+                peer.send(message);
+            }));
+
+    /** A write that has waited for its coordinator's clock check is not treated as a possible retry. */
+    static final Mutant IGNORE_WAIT_FOR_CLOCK_CHECK = new Mutant(
+            "IsolatedCoordinatorTest#writeThatWaitedForTheClockCheckIsNotAppliedAgain",
+            anHourBehindIn(Internals.MARK_RETRY_IF_DELAYED));
+
+    /** A coordinator restamps an attempt that arrives late, although a replica that is down may have stored the write. */
+    static final Mutant IGNORE_DELAY_OF_ATTEMPT = new Mutant(
+            "IsolatedCoordinatorTest#lateAttemptIsNotAppliedAgainWhileAReplicaIsDown",
+            anHourBehindIn(Internals.ATTEMPT_AGE));
+
+    /** A coordinator restamps a write itself, although its client may retry it with the old version. */
+    static final Mutant RESTAMP_FOR_CLIENT = new Mutant(
+            "ClientRestampTest#retriedWriteDoesNotReplaceALaterOne",
+            onPutOrigin(origin -> new IdempotencyKey(origin.version(), origin.sinceNanos(), origin.isRetry())));
+
+    /** The TTL of a restamped write counts from its new version. */
+    static final Mutant RESTAMP_EXTENDS_TTL = new Mutant(
+            "ClientRestampTest#restampedWriteKeepsItsExpiryTime",
+            onPutOrigin(origin ->
+                    new IdempotencyKey(origin.version(), origin.sinceNanos(), origin.isRetry(), origin.clientId())));
+
+    /** Each retry of a write gets a new version, as if it were a first attempt. */
+    static final Mutant RESTAMP_ON_EVERY_RETRY = new Mutant(
+            Scenario.CLUSTER,
+            onClientRequest(
+                    ClientRequest.Put.class,
+                    put -> put.origin() != null && put.origin().isRetry()
+                            ? new ClientRequest.Put(
+                                    put.id(),
+                                    put.epoch(),
+                                    put.deadlineNanos(),
+                                    put.key(),
+                                    put.value(),
+                                    put.timeToLiveMillis(),
+                                    put.level(),
+                                    put.sloppy(),
+                                    put.traced(),
+                                    null)
+                            : put));
+
+    private QuorumMutants() {}
+
+    private static @Nullable Consistency oneLess(
+            @Nullable Consistency requested, Key key, NodeEnvironment environment) {
+        Consistency level = requested == null ? ClusterScenario.CACHE.writeLevel() : requested;
+        int owners = environment
+                .ring()
+                .get()
+                .owners(environment.ring().get().partitionOf(key.slot()), ClusterScenario.replicasOf(key))
+                .size();
+        return switch (level) {
+            case Consistency.Count count -> count(count.replicas() - 1);
+            case Consistency.Named named ->
+                switch (named) {
+                    case ANY, ONE, LOCAL_ONE -> named;
+                    case TWO -> count(1);
+                    case THREE -> count(2);
+                    case QUORUM, EACH_QUORUM, SERIAL -> count(owners / 2);
+                    case ALL -> count(owners - 1);
+                    case LOCAL_QUORUM, LOCAL_SERIAL -> Consistency.LOCAL_ONE;
+                };
+        };
+    }
+
+    private static Consistency count(int owners) {
+        return new Consistency.Count(Math.max(1, owners));
+    }
+
+    /** Restamps the arriving cell so that it wins against the stored one. */
+    private static Cell above(Cell held, Cell arriving) {
+        Version version =
+                new Version(held.version().timestamp() + 1, held.version().node());
+        return switch (arriving) {
+            case Cell.Live live -> new Cell.Live(version, live.expiresAtMillis(), live.value());
+            case Cell.Tombstone tombstone -> new Cell.Tombstone(version);
+        };
+    }
+}

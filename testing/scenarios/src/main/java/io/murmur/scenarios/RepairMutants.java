@@ -1,0 +1,112 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.Mutations.onDisk;
+import static io.murmur.scenarios.Mutations.onNetwork;
+import static io.murmur.scenarios.Mutations.revivingWrites;
+
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Hints;
+import io.murmur.cluster.PurgeBoundaries;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.SyncReply;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Clock;
+import io.murmur.model.Key;
+import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.simulation.NodeEnvironment;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Mutants of anti-entropy, purging and hinted handoff. */
+final class RepairMutants {
+
+    /** Tombstones are purged by age alone, even if some replicas have not received them. */
+    static final Mutant PURGE_BY_AGE_ALONE = new Mutant(Scenario.CLUSTER, new Mutation() {
+        @Override
+        void onStart(PurgeBoundaries purgeBoundaries, Duration purgeAfter, NodeEnvironment environment) {
+            environment.timers().after(Duration.ofSeconds(2), () -> {
+                long purgeBoundaryMillis = environment.clock().wallMillis() - purgeAfter.toMillis();
+                purgeBoundaries.raise(0, Slots.COUNT - 1, purgeBoundaryMillis, () -> {});
+                onStart(purgeBoundaries, purgeAfter, environment);
+            });
+        }
+    });
+
+    /** A replica acknowledges cells pushed by anti-entropy without storing them. */
+    static final Mutant DROP_REPAIR_WRITES = new Mutant(Scenario.CLUSTER, new Mutation() {
+        @Override
+        @Nullable
+        SyncRequest mutateSyncRequest(SyncRequest request, NodeId from, NodeEnvironment environment) {
+            if (request instanceof SyncRequest.Push push) {
+                environment.network().send(from, new SyncReply.PushAck(push.id(), push.epoch()));
+                return null;
+            }
+            return request;
+        }
+    });
+
+    /** The digest of a slot is not updated when one of its cells is overwritten. */
+    static final Mutant SKIP_DIGEST_UPDATE = new Mutant(Scenario.CLUSTER, new Mutation() {
+        @Override
+        CellObserver mutateObserver(CellObserver observer) {
+            return new CellObserver() {
+                @Override
+                public void changed(Key key, @Nullable Cell previous, Cell now) {
+                    if (previous == null) {
+                        observer.changed(key, null, now);
+                    }
+                }
+
+                @Override
+                public void overwritten(Key key, Cell written, boolean isRead) {}
+
+                @Override
+                public void changed(int firstSlot, int lastSlot) {
+                    observer.changed(firstSlot, lastSlot);
+                }
+            };
+        }
+
+        // Hints would repair the differences that the stale digests hide.
+        @Override
+        Hints mutateHints(Hints hints) {
+            return Hints.NONE;
+        }
+    });
+
+    /** A hint is acknowledged without an fsync. */
+    static final Mutant SKIP_HINT_FSYNC = new Mutant(Scenario.HINTS, onDisk(disk -> new UnsyncedDisk(disk, "hints/")));
+
+    /** A hint is deleted as soon as it is sent, without waiting for the acknowledgement. */
+    static final Mutant DROP_UNACKNOWLEDGED_HINT = new Mutant(Scenario.HINTS, onNetwork((peer, message) -> {
+        peer.send(message);
+        if (message instanceof PeerRequest.Write write
+                && isOld(write.cell(), peer.environment().clock())) {
+            peer.forgeReply(new PeerReply.WriteReply(write.id(), write.epoch(), null));
+        }
+    }));
+
+    /** Hints are delivered past the hint window, and replicas accept cells older than their purge boundary. */
+    static final Mutant ACCEPT_EXPIRED_HINT = new Mutant("OldHintTest#mutantResurrectsDeletedValue", new Mutation() {
+        @Override
+        Duration mutateHintWindow(Duration window) {
+            return SimulationProfile.LONG.hintWindow();
+        }
+
+        @Override
+        Storage mutateStorage(Storage storage) {
+            return revivingWrites(storage, (key, stored) -> stored.isSynthetic());
+        }
+    });
+
+    private RepairMutants() {}
+
+    /** The scenario has no read repair, so a write with an old version must be a hint. */
+    private static boolean isOld(Cell cell, Clock clock) {
+        return clock.wallMillis() - cell.version().wallMillis() > 1000;
+    }
+}

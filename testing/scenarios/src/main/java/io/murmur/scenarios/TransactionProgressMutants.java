@@ -1,0 +1,189 @@
+package io.murmur.scenarios;
+
+import static io.murmur.scenarios.Mutations.mistaking;
+import static io.murmur.scenarios.Mutations.onInbox;
+import static io.murmur.scenarios.Mutations.onTransactions;
+
+import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
+import io.murmur.cluster.message.TransactionMessage.Contention;
+import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.engine.Engine;
+import io.murmur.model.NodeId;
+import io.murmur.model.Version;
+import io.murmur.protocol.Failure;
+import io.murmur.simulation.NodeEnvironment;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Mutants of the progress of transactions: locks, group commit and flow control. */
+final class TransactionProgressMutants {
+
+    /** No request waits for the locks of a transaction. */
+    static final Mutant IGNORE_TRANSACTION_LOCKS = new Mutant(
+            "TransactionProgressTest#mutantStarvesOneSide",
+            onInbox((engine, environment) -> new TransactionInbox.LosingLocks(engine, environment, 1)));
+
+    /** A request that has waited for a transaction cannot reserve its key, so the next transaction preempts it. */
+    static final Mutant SKIP_RESERVATION = new Mutant("TransactionProgressTest#mutantStarvesOneSide", new Mutation() {
+        @Override
+        Timers mutateTimers(Timers timers) {
+            return (delay, task) -> timers.after(Internals.RESERVE_KEY.isAtDepth(2) ? Duration.ZERO : delay, task);
+        }
+    });
+
+    /** Younger transactions get locks first. */
+    static final Mutant PREFER_YOUNGER_TRANSACTIONS = new Mutant(
+            "TransactionProgressTest#largeTransactionCompletesAmongSmallOnes",
+            onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
+                @Override
+                void serve(NodeId from, TransactionMessage.Requests it) {
+                    Version reversed = new Version(
+                            Long.MAX_VALUE - it.priority().timestamp(),
+                            it.priority().node());
+                    super.serve(
+                            from,
+                            new TransactionMessage.Requests(
+                                    it.id(), it.epoch(), it.deadlineNanos(), it.owner(), reversed, it.requests()));
+                }
+            }));
+
+    /** A transaction keeps waiting for locks while an older one waits for it. */
+    static final Mutant IGNORE_WOUNDS = new Mutant(
+            "TransactionProgressTest#transactionsThatLockInOppositeOrderDoNotDeadlock",
+            mistaking(Contention.WOUNDED, Contention.BLOCKING));
+
+    /** A transaction blocks other requests while it waits for a partition that does not respond. */
+    static final Mutant HOLD_LOCKS_DURING_OUTAGE = new Mutant(
+            "TransactionFailureTest#requestForSilentPartitionGivesUpItsOtherLocks",
+            mistaking(Contention.BLOCKING, Contention.NONE));
+
+    /** A replica confirms the renewal of locks without extending their lease. */
+    static final Mutant IGNORE_LOCK_RENEWALS = new Mutant(
+            "TransactionProgressTest#functionKeepsItsLocksForLongerThanTheLease",
+            onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
+                @Override
+                void change(NodeId from, ChangeLocks it) {
+                    Version owner = it.action() == LockAction.RENEW ? Version.ZERO : it.owner();
+                    super.change(
+                            from,
+                            new ChangeLocks(it.id(), it.epoch(), it.deadlineNanos(), owner, it.action(), it.slots()));
+                }
+            }));
+
+    /** The lease of a transaction does not grow with its age. */
+    static final Mutant NEVER_LENGTHEN_LEASE = new Mutant(
+            "TransactionProgressTest#completesAlthoughEachAttemptStallsItsCoordinator",
+            onInbox(WithShortestLease::new));
+
+    /** The locks of a transaction never expire. */
+    static final Mutant KEEP_EXPIRED_LOCKS = new Mutant(
+            "TransactionFailureTest#locksOfDeadCoordinatorExpire",
+            onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
+                @Override
+                void serve(NodeId from, TransactionMessage.Requests message) {
+                    super.serve(from, message);
+                    renewForever(from, message);
+                }
+
+                private void renewForever(NodeId from, TransactionMessage.Requests message) {
+                    changeLocks(from, message, LockAction.RENEW);
+                    environment.timers().after(Duration.ofMillis(100), () -> renewForever(from, message));
+                }
+            }));
+
+    /** A group takes a slow round trip for a wait in a queue, and splits. */
+    static final Mutant SPLIT_GROUP_ON_SLOW_NETWORK =
+            new Mutant("GroupCommitTest#slowRoundTripsDoNotSplitAGroup", mistaking(Contention.NONE, Contention.QUEUED));
+
+    /** Requests for unrelated keys stay in their group, however long one of them takes. */
+    static final Mutant NEVER_SPLIT_GROUP =
+            new Mutant("GroupCommitTest#slowRequestDelaysItsGroupOnlyBriefly", onTransactions(transaction -> {
+                for (Object call : (Collection<?>) Internals.CALLS.get(Internals.BATCH.get(transaction))) {
+                    Internals.IS_GROUPED.set(call, false);
+                }
+            }));
+
+    /** A transaction does not limit its keys in flight. */
+    static final Mutant SEND_ALL_KEYS_AT_ONCE =
+            new Mutant("TransactionFlowControlTest#limitsKeysInFlight", onRounds(round -> {
+                Set<Object> uncounted = new LinkedHashSet<>((Collection<?>) Internals.IN_FLIGHT.get(round)) {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public int size() {
+                        return 0;
+                    }
+                };
+                Internals.IN_FLIGHT.set(round, uncounted);
+            }));
+
+    /** A transaction does not limit its bytes in flight. */
+    static final Mutant SEND_ALL_BYTES_AT_ONCE =
+            new Mutant("TransactionFlowControlTest#limitsBytesInFlight", onRounds(round -> {
+                Internals.BYTES_IN_FLIGHT.set(round, 0L);
+                for (Object votes : (Collection<?>) Internals.IN_FLIGHT.get(round)) {
+                    Internals.BYTES_OF_KEY.set(votes, 0);
+                }
+            }));
+
+    /** A transaction resends large cells as soon as small ones, while the replicas are still storing them. */
+    static final Mutant RESEND_LARGE_CELLS_EARLY = new Mutant(
+            "TransactionFlowControlTest#waitsLongerBeforeItResendsLargeCells",
+            // Every tick counts as idle, because the renewal that precedes it resets the number of ticks.
+            onRounds(round -> Internals.ROUND_TICKS.set(round, -1L)));
+
+    /** A transaction fails as soon as its replicas are overloaded. */
+    static final Mutant FAIL_ROUND_ON_OVERLOAD = new Mutant(
+            "TransactionFlowControlTest#outlastsAnOverload",
+            onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
+                @Override
+                List<PeerReply> replies(List<PeerReply> sent) {
+                    return sent.stream()
+                            .map(reply -> reply instanceof PeerReply.Refused it
+                                            && it.failure() instanceof Failure.Overloaded
+                                    ? new PeerReply.Refused(it.id(), it.epoch(), new Failure.BadRequest("overloaded"))
+                                    : reply)
+                            .toList();
+                }
+            }));
+
+    private TransactionProgressMutants() {}
+
+    /** Changes the private state of each transaction's current round. */
+    private static Mutation onRounds(Consumer<Object> change) {
+        return onTransactions(transaction -> Internals.ROUND.find(transaction).ifPresent(change));
+    }
+
+    /** Releases the locks of any transaction after 400 ms without a renewal. */
+    private static final class WithShortestLease extends TransactionInbox {
+
+        private final Map<Version, Timers.Timer> expiries = new HashMap<>();
+        private final Timers timers;
+
+        WithShortestLease(Engine engine, NodeEnvironment environment) {
+            super(engine, environment);
+            this.timers = environment.timers();
+        }
+
+        @Override
+        void change(NodeId from, ChangeLocks it) {
+            super.change(from, it);
+            ChangeLocks unlock =
+                    new ChangeLocks(it.id(), it.epoch(), Long.MAX_VALUE, it.owner(), LockAction.UNLOCK_ALL, it.slots());
+            Timers.Timer previous =
+                    expiries.put(it.owner(), timers.after(Duration.ofMillis(400), () -> super.change(from, unlock)));
+            if (previous != null) {
+                previous.cancel();
+            }
+        }
+    }
+}
