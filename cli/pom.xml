@@ -125,6 +125,22 @@
             </manifest>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Also with -Dmaven.test.skip: Maven resolves test dependencies even then. -->
+              <skip>false</skip>
+              <includes>
+                <include>**/ClassArchive*</include>
+                <include>**/NodeProcesses*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <!-- Fills target/lib, the launcher's class path. -->

@@ -2,7 +2,6 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
@@ -56,9 +55,9 @@ class AllKilledTest {
         for (int number = 0; number < WRITERS; number++) {
             writers.add(new Writer(number));
         }
-        try (LocalCluster cluster = cluster(folder)) {
+        try (NodeProcesses cluster = cluster(folder)) {
             for (int kill = 1; kill <= kills; kill++) {
-                try (MurmurClient client = NodeProcesses.client(cluster)) {
+                try (MurmurClient client = cluster.client()) {
                     Cache<String, String> cache = TestCluster.strings(client);
                     AtomicBoolean isStopped = new AtomicBoolean();
                     List<Thread> threads = writers.stream()
@@ -72,8 +71,8 @@ class AllKilledTest {
                         thread.join();
                     }
                 }
-                NodeProcesses.startAll(cluster);
-                try (MurmurClient client = NodeProcesses.client(cluster)) {
+                cluster.startAndAwaitReady();
+                try (MurmurClient client = cluster.client()) {
                     Cache<String, String> cache = TestCluster.strings(client);
                     for (Writer writer : writers) {
                         writer.check(cache, "after kill " + kill);
@@ -85,7 +84,7 @@ class AllKilledTest {
                 + " acknowledged writes were found");
     }
 
-    private static void killAll(LocalCluster cluster) {
+    private static void killAll(NodeProcesses cluster) {
         for (int node = 0; node < NODES; node++) {
             cluster.process(node).destroyForcibly();
         }
@@ -95,7 +94,7 @@ class AllKilledTest {
     }
 
     /** Starts three nodes with tiny memtables and log segments, so that kills interrupt flushes and compactions. */
-    static LocalCluster cluster(Path folder) throws Exception {
+    static NodeProcesses cluster(Path folder) throws Exception {
         return NodeProcesses.started(
                 folder,
                 NODES,

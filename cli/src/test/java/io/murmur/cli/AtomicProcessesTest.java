@@ -11,6 +11,7 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Processes;
 import io.murmur.node.TestCluster;
 import io.murmur.simulation.register.LinearizabilityCheck;
 import io.murmur.simulation.register.RegisterAction;
@@ -131,9 +132,9 @@ class AtomicProcessesTest {
             cluster.start(node);
             cluster.awaitReady(node);
         } else {
-            NodeProcesses.signal(cluster.process(node), "STOP");
+            Processes.signal(cluster.process(node), "STOP");
             awaitOperations(OPERATIONS_DURING_FAULT);
-            NodeProcesses.signal(cluster.process(node), "CONT");
+            Processes.signal(cluster.process(node), "CONT");
         }
     }
 

@@ -49,25 +49,16 @@ class ClientLimitsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        LocalCluster.Hosts limited = new LocalCluster.Hosts() {
-            @Override
-            public String address(int node) {
-                return "127.0.0.1";
-            }
-
-            @Override
-            public List<String> run(int node, List<String> command) {
-                return Stream.concat(Stream.of("sh", "-c", "ulimit -n 400 && exec \"$@\"", "sh"), command.stream())
-                        .toList();
-            }
-        };
-        List<String> flags = NodeProcesses.flags(
-                "storage.log-segment-bytes=64KiB",
-                "timeouts.write=10s",
-                "timeouts.read=10s",
-                "resp.hold-sockets=false");
-        cluster = NodeProcesses.started(new LocalCluster(
-                folder.resolve("cluster"), NodeProcesses.basePort(), 1, 1, flags, NodeProcesses.JVM_FLAGS, limited));
+        List<String> limit = List.of("sh", "-c", "ulimit -n 400 && exec \"$@\"", "sh");
+        cluster = NodeProcesses.builder(folder.resolve("cluster"), 1)
+                .settings(
+                        "storage.log-segment-bytes=64KiB",
+                        "timeouts.write=10s",
+                        "timeouts.read=10s",
+                        "resp.hold-sockets=false")
+                .command((node, command) ->
+                        Stream.concat(limit.stream(), command.stream()).toList())
+                .start();
     }
 
     @AfterAll

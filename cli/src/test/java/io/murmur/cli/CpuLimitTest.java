@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Processes;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -76,9 +77,9 @@ class CpuLimitTest {
             }
             for (int pause = 0; pause < 2 * NODES; pause++) {
                 Await.elapse(Duration.ofSeconds(3));
-                NodeProcesses.signal(cluster.process(pause % NODES), "STOP");
+                Processes.signal(cluster.process(pause % NODES), "STOP");
                 Await.elapse(Duration.ofSeconds(1));
-                NodeProcesses.signal(cluster.process(pause % NODES), "CONT");
+                Processes.signal(cluster.process(pause % NODES), "CONT");
             }
 
             finish(cluster, clients);

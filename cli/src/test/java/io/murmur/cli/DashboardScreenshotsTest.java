@@ -40,15 +40,13 @@ class DashboardScreenshotsTest {
     @TempDir
     private Path folder = Path.of(".");
 
-    private static LocalCluster cluster(Path folder) throws IOException {
-        return new LocalCluster(
-                folder.resolve("cluster"),
-                NodeProcesses.basePort(),
-                FOUNDERS,
-                NODES + 1,
+    private static LocalCluster cluster(Path folder) {
+        return NodeProcesses.builder(folder.resolve("cluster"), FOUNDERS)
+                .newcomers(NODES + 1 - FOUNDERS)
                 // The streaming rate is low, so that a join takes long enough to be seen.
-                NodeProcesses.flags("streaming-rate=256KiB", "resp.hold-sockets=false"),
-                List.of("-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+                .settings("streaming-rate=256KiB", "resp.hold-sockets=false")
+                .jvmOptions("-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+                .build();
     }
 
     /** Starts a thread that reads and writes a few hundred times per second until it is stopped. */

@@ -3,7 +3,6 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
-import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.Codec;
@@ -44,8 +43,8 @@ class EvictingProcessesTest {
 
     @Test
     void staleNodeDoesNotResurrectEvictedOrClearedValues() throws Exception {
-        try (LocalCluster cluster = AllKilledTest.cluster(folder);
-                MurmurClient client = NodeProcesses.client(cluster)) {
+        try (NodeProcesses cluster = AllKilledTest.cluster(folder);
+                MurmurClient client = cluster.client()) {
             fill(client, CLEARED, "old", QUORUM.consistency(ConsistencyLevel.ALL));
             for (String name : EVICTING) {
                 client.createCache(

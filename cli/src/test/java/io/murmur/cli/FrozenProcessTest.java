@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Processes;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,7 @@ class FrozenProcessTest {
                 RespClient elsewhere = new RespClient(cluster.respPort(1))) {
             RespClient known = new RespClient(cluster.respPort(0));
             assertThat(known.run("SET key first")).isEqualTo("OK");
-            NodeProcesses.signal(cluster.process(0), "STOP");
+            Processes.signal(cluster.process(0), "STOP");
             long frozenNanos = System.nanoTime();
             RespClient patient = new RespClient(cluster.respPort(0));
             patient.send("SET", "patient", "here");
@@ -49,7 +50,7 @@ class FrozenProcessTest {
             assertThat(elsewhere.run("SET key new")).isEqualTo("OK");
             assertThat(elsewhere.run("INCR count")).isEqualTo("1");
 
-            NodeProcesses.signal(cluster.process(0), "CONT");
+            Processes.signal(cluster.process(0), "CONT");
 
             assertThat(patient.receive()).isEqualTo("OK");
             Await.until(

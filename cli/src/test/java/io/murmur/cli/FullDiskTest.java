@@ -23,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,8 +89,8 @@ class FullDiskTest {
 
     private void fillAndEmpty(String floor) throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
-        try (LocalCluster cluster = cluster(floor)) {
-            try (MurmurClient client = NodeProcesses.client(cluster)) {
+        try (NodeProcesses cluster = cluster(floor)) {
+            try (MurmurClient client = cluster.client()) {
                 Cache<String, String> cache = TestCluster.strings(client);
                 for (int key = 0; key < KEYS; key++) {
                     cache.put("key-" + key, "before-" + key, ALL);
@@ -169,7 +168,7 @@ class FullDiskTest {
     }
 
     /** Reads every key through every node and verifies its value. */
-    private static void readAll(LocalCluster cluster, String value) throws IOException {
+    private static void readAll(NodeProcesses cluster, String value) throws IOException {
         for (int node = 0; node < NODES; node++) {
             try (RespClient redis = new RespClient(cluster.respPort(node))) {
                 for (int key = 0; key < KEYS; key++) {
@@ -198,24 +197,16 @@ class FullDiskTest {
         }
     }
 
-    private LocalCluster cluster(String floor) throws Exception {
-        LocalCluster cluster = new LocalCluster(
-                folder.resolve("cluster"),
-                NodeProcesses.basePort(),
-                NODES,
-                NODES,
-                List.of(
-                        "--set",
+    private NodeProcesses cluster(String floor) throws Exception {
+        NodeProcesses cluster = NodeProcesses.builder(folder.resolve("cluster"), NODES)
+                .settings(
                         "storage.free-disk-floor=" + floor,
-                        "--set",
                         "shards=1",
-                        "--set",
                         "resp.hold-sockets=false",
-                        "--set",
                         "storage.memtable-bytes=1MiB",
-                        "--set",
-                        "storage.log-segment-bytes=1MiB"),
-                List.of("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+                        "storage.log-segment-bytes=1MiB")
+                .jvmOptions("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+                .build();
         cluster.prepareFolder();
         for (int node = 0; node < NODES; node++) {
             Path image = folder.resolve(LocalCluster.name(node) + ".image");
@@ -226,7 +217,7 @@ class FullDiskTest {
             run("mkfs.ext4", "-q", "-m", "0", image.toString());
             run("mount", "-o", "loop", image.toString(), mount(node).toString());
         }
-        NodeProcesses.startAll(cluster);
+        cluster.startAndAwaitReady();
         return cluster;
     }
 

@@ -2,7 +2,6 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
@@ -33,13 +32,13 @@ class IdentityProcessesTest {
 
     @Test
     void copiedNodeExitsAndForeignNodeIsRejected() throws Exception {
-        try (LocalCluster cluster = AllKilledTest.cluster(folder);
-                MurmurClient client = NodeProcesses.client(cluster)) {
+        try (NodeProcesses cluster = AllKilledTest.cluster(folder);
+                MurmurClient client = cluster.client()) {
             Cache<String, String> cache = TestCluster.strings(client);
             cache.put("key", "value");
 
             Path copies = folder.resolve("copies");
-            try (LocalCluster copy = singleNode(copies, cluster.port(5))) {
+            try (NodeProcesses copy = singleNode(copies, NodeProcesses.reservePorts(1))) {
                 cluster.kill(0);
                 IdentityTest.copy(folder.resolve("cluster/a"), copies.resolve("a"));
                 cluster.start(0);
@@ -58,7 +57,7 @@ class IdentityProcessesTest {
             }
 
             cluster.kill(2);
-            try (LocalCluster foreignNode = singleNode(folder.resolve("stranger"), cluster.port(2))) {
+            try (NodeProcesses foreignNode = singleNode(folder.resolve("stranger"), cluster.port(2))) {
                 foreignNode.start(0);
                 foreignNode.awaitReady(0);
                 Await.until(
@@ -80,15 +79,17 @@ class IdentityProcessesTest {
         }
     }
 
-    private static LocalCluster singleNode(Path folder, int port) throws IOException {
-        LocalCluster cluster = new LocalCluster(
-                folder, port, 1, 1, NodeProcesses.flags("resp.hold-sockets=false"), NodeProcesses.JVM_FLAGS);
+    private static NodeProcesses singleNode(Path folder, int port) throws IOException {
+        NodeProcesses cluster = NodeProcesses.builder(folder, 1)
+                .basePort(port)
+                .settings("resp.hold-sockets=false")
+                .build();
         cluster.prepareFolder();
         return cluster;
     }
 
     /** Returns the body of a GET request to the first node, or an empty string if the node does not respond. */
-    private static String httpGet(LocalCluster cluster, String path) {
+    private static String httpGet(NodeProcesses cluster, String path) {
         try {
             return Objects.requireNonNullElse(cluster.getText(0, path), "");
         } catch (IOException | InterruptedException e) {

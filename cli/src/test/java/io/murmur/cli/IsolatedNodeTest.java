@@ -1,11 +1,12 @@
 package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.NetworkNamespaces;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class IsolatedNodeTest {
 
+    private static final int NODES = 3;
     private static final int NODE = 2;
     private static final int KEYS = 100;
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
@@ -51,8 +53,9 @@ class IsolatedNodeTest {
     @Test
     @Tag("faults")
     void rejectsWritesWhileIsolatedAndRecovers() throws Exception {
-        try (NamespacedCluster networks = networks()) {
-            try (RespClient client = awaitServing(networks)) {
+        try (NetworkNamespaces networks = new NetworkNamespaces(NODES);
+                NodeProcesses cluster = start(networks)) {
+            try (RespClient client = awaitServing(cluster)) {
                 isolateAndHeal(networks, client, SHORT_CUT);
                 isolateAndHeal(networks, client, LONG_CUT);
             }
@@ -65,8 +68,9 @@ class IsolatedNodeTest {
     void usuallyFailsFastAndRecoversQuickly() throws Exception {
         List<Timings> shortCuts = new ArrayList<>();
         List<Timings> longCuts = new ArrayList<>();
-        try (NamespacedCluster networks = networks()) {
-            try (RespClient client = awaitServing(networks)) {
+        try (NetworkNamespaces networks = new NetworkNamespaces(NODES);
+                NodeProcesses cluster = start(networks)) {
+            try (RespClient client = awaitServing(cluster)) {
                 for (int round = 0; round < 3; round++) {
                     shortCuts.add(isolateAndHeal(networks, client, SHORT_CUT));
                     longCuts.add(isolateAndHeal(networks, client, LONG_CUT));
@@ -78,31 +82,36 @@ class IsolatedNodeTest {
         }
     }
 
-    private NamespacedCluster networks() throws IOException, InterruptedException {
-        String missing = NamespacedCluster.unavailableReason();
-        assumeTrue(missing.isEmpty(), missing);
-        // A request that is in flight when the partition starts waits for its full timeout.
-        return new NamespacedCluster(
-                folder, 3, NodeProcesses.flags("shards=2", "timeouts.read=500ms", "timeouts.write=1s"));
+    private NodeProcesses start(NetworkNamespaces networks) throws IOException, InterruptedException {
+        return NodeProcesses.builder(folder, NODES)
+                .hosts(networks::address)
+                .command(networks::onHost)
+                // A request that is in flight when the partition starts waits for its full timeout.
+                .settings("shards=2", "timeouts.read=500ms", "timeouts.write=1s")
+                .start();
     }
 
-    private static RespClient awaitServing(NamespacedCluster networks) throws IOException {
+    private static RespClient connect(NodeProcesses cluster) throws IOException {
+        return new RespClient(new Socket(cluster.host(NODE), cluster.respPort(NODE)));
+    }
+
+    private static RespClient awaitServing(NodeProcesses cluster) throws IOException {
         Await.until("the node serves", WAIT_TIMEOUT, () -> {
-            try (RespClient client = networks.client(NODE)) {
+            try (RespClient client = connect(cluster)) {
                 return write(client, 0);
             } catch (IOException e) {
                 return false;
             }
         });
-        return networks.client(NODE);
+        return connect(cluster);
     }
 
     /**
      * Isolates the node and verifies that all writes fail, then reconnects it and waits until every key is writable.
      */
-    private static Timings isolateAndHeal(NamespacedCluster networks, RespClient client, Duration cut)
+    private static Timings isolateAndHeal(NetworkNamespaces networks, RespClient client, Duration cut)
             throws Exception {
-        networks.isolate(NODE);
+        networks.disconnectFromPeers(NODE);
         long end = System.nanoTime() + cut.toNanos();
         long slowest = 0;
         int writes = 0;
@@ -112,7 +121,7 @@ class IsolatedNodeTest {
             slowest = Math.max(slowest, System.nanoTime() - sent);
         } while (System.nanoTime() - end < 0);
 
-        networks.reconnect(NODE);
+        networks.reconnectToPeers(NODE);
         long healedAt = System.nanoTime();
         long recovery = 0;
         int successesInARow = 0;

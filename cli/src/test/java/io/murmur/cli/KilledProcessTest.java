@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Processes;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,10 +38,10 @@ class KilledProcessTest {
             if (holdsSockets) {
                 awaitSocketHeld(node);
             }
-            NodeProcesses.signal(node, "STOP");
+            Processes.signal(node, "STOP");
             client.getOutputStream().write("INCR count\r\n".repeat(10).getBytes(ISO_8859_1));
 
-            NodeProcesses.signal(node, "KILL");
+            Processes.signal(node, "KILL");
 
             assertThat(connectionOutcome(client)).isEqualTo(holdsSockets ? "closed" : "reset");
             if (holdsSockets) {
@@ -60,7 +61,7 @@ class KilledProcessTest {
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), cluster.respPort(0))) {
             Process node = cluster.process(0);
             awaitSocketHeld(node);
-            NodeProcesses.signal(node, "STOP");
+            Processes.signal(node, "STOP");
             client.getOutputStream().write("INCR count\r\n".getBytes(ISO_8859_1));
 
             assertThat(connectionOutcome(client)).isEqualTo("closed");
@@ -68,7 +69,7 @@ class KilledProcessTest {
                 assertThat(connectionOutcome(newcomer)).isEqualTo("closed");
             }
 
-            NodeProcesses.signal(node, "CONT");
+            Processes.signal(node, "CONT");
             Await.until(
                     "the node resumes without executing the abandoned command",
                     () -> "nil".equals(tryExecute(cluster.respPort(0), "GET count")));
@@ -90,13 +91,13 @@ class KilledProcessTest {
                     "the socket keeper holds the client's socket and one of the peer",
                     () -> node.children().anyMatch(keeper -> sockets(keeper) >= 6));
 
-            NodeProcesses.signal(node, "STOP");
+            Processes.signal(node, "STOP");
 
             assertThat(connectionOutcome(client)).isEqualTo("closed");
             assertThat(clusterNodes(cluster.respPort(1)))
                     .contains("@" + cluster.port(1) + " ")
                     .doesNotContain(port);
-            NodeProcesses.signal(node, "CONT");
+            Processes.signal(node, "CONT");
         }
     }
 

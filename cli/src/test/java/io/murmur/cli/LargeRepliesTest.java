@@ -58,19 +58,16 @@ class LargeRepliesTest {
                 "tls.key=" + files.file("a.key")));
         files.settings().forEach((name, value) -> settings.add(name + "=" + value));
         gcLog = folder.resolve("gc.log");
-        cluster = new LocalCluster(
-                folder.resolve("cluster"),
-                NodeProcesses.basePort(),
-                1,
-                1,
-                NodeProcesses.flags(settings.toArray(String[]::new)),
+        cluster = NodeProcesses.builder(folder.resolve("cluster"), 1)
+                .settings(settings.toArray(String[]::new))
                 // These override the options of the test JVM. TLS is very slow without the optimizing compiler.
-                List.of(
+                .jvmOptions(
                         "-Xmx307m",
                         "-XX:-UseSerialGC",
                         "-XX:+UseG1GC",
                         "-XX:TieredStopAtLevel=4",
-                        "-Xlog:gc:file=" + gcLog));
+                        "-Xlog:gc:file=" + gcLog)
+                .build();
         cluster.prepareFolder();
         cluster.startFounders();
         Await.until("the node accepts writes", Duration.ofMinutes(2), () -> {

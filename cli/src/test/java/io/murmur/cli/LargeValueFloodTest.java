@@ -40,20 +40,11 @@ class LargeValueFloodTest {
 
     @Test
     void nodesSurviveLargeValueFloodAndServeSmallRequests() throws Exception {
-        int base = NodeProcesses.basePort();
-        List<String> settings = List.of("--set", "limits.max-value-bytes=2MiB");
-        try (LocalCluster cluster = new LocalCluster(
-                folder.resolve("cluster"),
-                base,
-                NODES,
-                NODES,
-                settings,
-                List.of(HEAP, "-XX:+ExitOnOutOfMemoryError"))) {
-            cluster.prepareFolder();
-            cluster.startFounders();
-            for (int node = 0; node < NODES; node++) {
-                cluster.awaitReady(node);
-            }
+        try (LocalCluster cluster = NodeProcesses.builder(folder.resolve("cluster"), NODES)
+                .defaultShards()
+                .settings("limits.max-value-bytes=2MiB")
+                .jvmOptions(HEAP, "-XX:+ExitOnOutOfMemoryError")
+                .start()) {
             List<Thread> clients = new ArrayList<>();
             for (int client = 0; client < CLIENTS; client++) {
                 int number = client;

@@ -78,15 +78,12 @@ class RestartWithNewIpTest {
                 return LocalCluster.name(node) + ".murmur.test";
             }
         };
-        List<String> jvmFlags = new ArrayList<>(NodeProcesses.JVM_FLAGS);
+        List<String> jvmFlags = new ArrayList<>(NodeProcesses.SMALL_JVM);
         jvmFlags.add("-Djdk.net.hosts.file=" + hostsFile());
-        return NodeProcesses.started(new LocalCluster(
-                folder.resolve("cluster"),
-                NodeProcesses.basePort(),
-                NODES,
-                NODES,
-                NodeProcesses.flags("resp.hold-sockets=false"),
-                jvmFlags,
-                hosts));
+        return NodeProcesses.builder(folder.resolve("cluster"), NODES)
+                .settings("resp.hold-sockets=false")
+                .jvmOptions(jvmFlags.toArray(String[]::new))
+                .hosts(hosts)
+                .start();
     }
 }

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  * Runs a cluster of node processes on this machine, with one zone per founding node and all data under one directory.
  * The nodes stop when this process exits, because their standard input closes.
  */
-public final class LocalCluster implements AutoCloseable {
+public class LocalCluster implements AutoCloseable {
 
     private static final String MARKER_FILE = "murmur-local-cluster";
     private static final int MAX_SEEDS = 3;
-    private static final int HTTP_OFFSET = 1000;
-    private static final int RESP_OFFSET = 2000;
+    protected static final int HTTP_OFFSET = 1000;
+    protected static final int RESP_OFFSET = 2000;
     private static final int READY_SECONDS = 120;
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
@@ -166,6 +166,24 @@ public final class LocalCluster implements AutoCloseable {
     public void startFounders() throws IOException {
         for (int node = 0; node < founders; node++) {
             start(node);
+        }
+    }
+
+    /** Starts the initial nodes without data, and waits until they are ready. Stops them if that fails. */
+    public void startEmpty() throws IOException, InterruptedException {
+        checkPorts();
+        prepareFolder();
+        startAndAwaitReady();
+    }
+
+    /** Starts the initial nodes with their existing data, and waits until they are ready. Stops them if that fails. */
+    public void startAndAwaitReady() throws IOException, InterruptedException {
+        try {
+            startFounders();
+            awaitReady();
+        } catch (IOException | InterruptedException e) {
+            close();
+            throw e;
         }
     }
 
@@ -318,6 +336,13 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until the node is ready. Throws if it exits or takes longer than two minutes. */
     public void awaitReady(int node) throws IOException, InterruptedException {
         await("node " + name(node) + " is not ready", () -> isReady(node));
+    }
+
+    /** Waits until the initial nodes are ready. */
+    public void awaitReady() throws IOException, InterruptedException {
+        for (int node = 0; node < founders; node++) {
+            awaitReady(node);
+        }
     }
 
     /** A condition on the cluster to poll for. */

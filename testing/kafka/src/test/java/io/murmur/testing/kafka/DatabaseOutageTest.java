@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.BatchResult;
 import io.murmur.client.Cache;
@@ -49,15 +50,11 @@ class DatabaseOutageTest {
     void databaseMatchesCacheAfterOutage() throws Exception {
         Files.deleteIfExists(ChildProcesses.log("game"));
         try (Postgres database = new Postgres();
-                LocalCluster cluster = new LocalCluster(
-                        Path.of("target", "nodes"),
-                        7601,
-                        NODES,
-                        NODES,
-                        List.of("--set", "shards=3"),
-                        List.of("-Xmx1g"));
+                LocalCluster cluster = NodeProcesses.builder(Path.of("target", "nodes"), NODES)
+                        .jvmOptions("-Xmx1g")
+                        .start();
                 ChildProcesses programs = new ChildProcesses();
-                MurmurClient client = start(cluster)) {
+                MurmurClient client = connect(cluster)) {
             database.execute("CREATE TABLE scores (player text PRIMARY KEY, score bigint NOT NULL CHECK (score >= 0))");
             client.createCache("scores", CacheOptions.defaults().noEviction());
             Cache<String, String> cache = client.cache("scores", Codec.string(), Codec.string());
@@ -108,13 +105,7 @@ class DatabaseOutageTest {
         }
     }
 
-    private static MurmurClient start(LocalCluster cluster) throws Exception {
-        cluster.checkPorts();
-        cluster.prepareFolder();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+    private static MurmurClient connect(LocalCluster cluster) {
         return MurmurClient.builder()
                 .seed(cluster.address(0))
                 .requestTimeout(Duration.ofSeconds(30))

@@ -10,6 +10,7 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.sync.RedisAdvancedClusterCommands;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.murmur.cli.Main;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
 import java.nio.file.Path;
@@ -36,7 +37,6 @@ class DecommissionTest {
 
     private static final int NODES = 4;
     private static final int LEAVING = NODES - 1;
-    private static final int BASE_PORT = 7561;
     private static final int WRITERS = 32;
 
     @TempDir
@@ -46,14 +46,9 @@ class DecommissionTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = new LocalCluster(
-                folder.resolve("cluster"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx256m"));
-        cluster.checkPorts();
-        cluster.prepareFolder();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        cluster = NodeProcesses.builder(folder.resolve("cluster"), NODES)
+                .jvmOptions("-Xmx256m")
+                .start();
     }
 
     @AfterEach

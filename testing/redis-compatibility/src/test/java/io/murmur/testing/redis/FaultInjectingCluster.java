@@ -2,8 +2,9 @@ package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cli.demo.LocalCluster;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,14 +25,13 @@ import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** A cluster of three node processes that tests can kill, restart and pause. */
-public final class FaultInjectingCluster {
+final class FaultInjectingCluster {
 
     static final int NODES = 3;
 
     /** The number of times that {@link #checkDuringFaults} runs its check. */
     static final int CHECKS = 5;
 
-    private static final int BASE_PORT = 7541;
     private static final Duration PAUSE = Duration.ofSeconds(5);
     private static final Duration SOCKET_HANDOVER_TIMEOUT = Duration.ofSeconds(20);
 
@@ -40,18 +40,15 @@ public final class FaultInjectingCluster {
 
     private static final String SOCKET = "socket:[";
 
-    private static final LocalCluster CLUSTER = new LocalCluster(
-            Path.of("target", "libraries"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
+    private static final NodeProcesses CLUSTER = NodeProcesses.builder(
+                    NodeProcesses.folderOfThisJvm("libraries"), NODES)
+            .jvmOptions("-Xmx512m")
+            .build();
 
     private FaultInjectingCluster() {}
 
     static void start() throws Exception {
-        CLUSTER.checkPorts();
-        CLUSTER.prepareFolder();
-        CLUSTER.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            CLUSTER.awaitReady(node);
-        }
+        CLUSTER.startEmpty();
     }
 
     /** Waits until each node has run a script across slots. On a busy machine, loading that code can cause a timeout. */
@@ -83,7 +80,7 @@ public final class FaultInjectingCluster {
     /** Returns the index of the node with this Redis port or cluster-mode port, or -1 if there is none. */
     private static int indexOf(HostAndPort address) {
         return nodes().indexOf(
-                        new HostAndPort(address.getHost(), address.getPort() % MurmurServers.CLUSTER_MODE_OFFSET));
+                        new HostAndPort(address.getHost(), address.getPort() % NodeProcesses.CLUSTER_MODE_OFFSET));
     }
 
     static List<Endpoint> endpoints() {
@@ -109,8 +106,7 @@ public final class FaultInjectingCluster {
     }
 
     static void restart(int node) throws Exception {
-        CLUSTER.start(node);
-        CLUSTER.awaitReady(node);
+        CLUSTER.restart(node);
     }
 
     /**
@@ -123,16 +119,16 @@ public final class FaultInjectingCluster {
                 "the clients' sockets are held",
                 SOCKET_HANDOVER_TIMEOUT,
                 () -> socketsOfKeeper(node).containsAll(socketsOfClients(node)));
-        signal("STOP", CLUSTER.process(node));
+        Processes.signal(CLUSTER.process(node), "STOP");
         return CompletableFuture.runAsync(
-                () -> signal("CONT", CLUSTER.process(node)),
+                () -> Processes.signal(CLUSTER.process(node), "CONT"),
                 CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Returns the socket inodes of the connections to a node's Redis ports. */
     private static Set<String> socketsOfClients(int node) {
         String ports = String.format(
-                ".*:(%04X|%04X)", CLUSTER.respPort(node), CLUSTER.respPort(node) + MurmurServers.CLUSTER_MODE_OFFSET);
+                ".*:(%04X|%04X)", CLUSTER.respPort(node), CLUSTER.respPort(node) + NodeProcesses.CLUSTER_MODE_OFFSET);
         Set<String> inodes = new HashSet<>();
         for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
             try (Stream<String> lines = Files.lines(Path.of(table))) {
@@ -165,20 +161,6 @@ public final class FaultInjectingCluster {
         return inodes;
     }
 
-    /** Sends a signal, such as {@code STOP}, to a process. */
-    public static void signal(String name, Process process) {
-        try {
-            assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                            .start()
-                            .waitFor())
-                    .isZero();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
-    }
-
     interface Check {
         void run() throws Exception;
     }
@@ -190,14 +172,7 @@ public final class FaultInjectingCluster {
      */
     static void checkDuringFaults(Supplier<HostAndPort> activeNode, Check check) throws Exception {
         step("at first", check);
-        int killed = indexOf(activeNode.get());
-        kill(killed);
-        try {
-            step("killed", check);
-        } finally {
-            // Restart even after a failure, because later tests need all nodes.
-            restart(killed);
-        }
+        CLUSTER.whileKilled(indexOf(activeNode.get()), () -> step("killed", check));
         int frozen = indexOf(activeNode.get());
         step("restarted", check);
         CompletableFuture<Void> thawed = freeze(frozen);

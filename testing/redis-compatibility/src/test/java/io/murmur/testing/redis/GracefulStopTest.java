@@ -9,13 +9,12 @@ import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.api.sync.RedisAdvancedClusterCommands;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +31,6 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 class GracefulStopTest {
 
     private static final int NODES = 3;
-    private static final int BASE_PORT = 7561;
     private static final String KEY = "counter";
 
     @TempDir
@@ -42,16 +40,10 @@ class GracefulStopTest {
 
     @BeforeEach
     void start() throws Exception {
-        List<String> flags = Stream.concat(
-                        MurmurServers.FLAGS.stream(), Stream.of("--set", "resp.cluster-mode-port=off"))
-                .toList();
-        cluster = new LocalCluster(folder.resolve("cluster"), BASE_PORT, NODES, NODES, flags, List.of("-Xmx256m"));
-        cluster.checkPorts();
-        cluster.prepareFolder();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        cluster = NodeProcesses.builder(folder.resolve("cluster"), NODES)
+                .settings("resp.cluster-mode-port=off")
+                .jvmOptions("-Xmx256m")
+                .start();
     }
 
     @AfterEach

@@ -5,6 +5,7 @@ import static io.murmur.testing.redis.JobDriver.ENQUEUED;
 import static io.murmur.testing.redis.JobDriver.STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ final class JobScenario {
         startAndHold("terminated");
         List<String> waiting = ids("waiting", 5);
         enqueue(Duration.ZERO, waiting);
-        FaultInjectingCluster.signal("TERM", worker);
+        Processes.signal(worker, "TERM");
         driver.release("terminated");
         driver.awaitSuccess(worker);
         assertThat(driver.counts(DONE)).containsKey("terminated");

@@ -1,5 +1,6 @@
 package io.murmur.testing.redis;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
 import java.io.IOException;
@@ -12,14 +13,7 @@ import redis.clients.jedis.exceptions.JedisException;
 /** Three Murmur node processes, each of which serves both standalone and cluster clients. */
 final class MurmurServers implements Servers {
 
-    /** Selects several shards, so that commands cross event loops even on a machine with two cores. */
-    static final List<String> FLAGS = List.of("--set", "shards=3");
-
-    /** The distance of the default cluster-mode port from the Redis port. */
-    static final int CLUSTER_MODE_OFFSET = 10_000;
-
     private static final int NODES = 3;
-    private static final int BASE_PORT = 7501;
     private static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final LocalCluster cluster;
@@ -29,20 +23,15 @@ final class MurmurServers implements Servers {
     }
 
     static MurmurServers start(Path folder) throws IOException, InterruptedException {
-        LocalCluster cluster = new LocalCluster(folder, BASE_PORT, NODES, NODES, FLAGS, List.of("-Xmx512m"));
-        Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
+        LocalCluster cluster =
+                NodeProcesses.builder(folder, NODES).jvmOptions("-Xmx512m").build();
         MurmurServers servers = new MurmurServers(cluster);
         servers.startCluster();
         return servers;
     }
 
     private void startCluster() throws IOException, InterruptedException {
-        cluster.checkPorts();
-        cluster.prepareFolder();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        cluster.startEmpty();
         Await.until("all nodes report the same complete slot map", WAIT_TIMEOUT, () -> {
             try {
                 List<List<String>> slotMaps =
@@ -66,7 +55,7 @@ final class MurmurServers implements Servers {
 
     @Override
     public Endpoint slotMapEndpoint(int server) {
-        return Endpoint.local(cluster.respPort(server) + CLUSTER_MODE_OFFSET);
+        return Endpoint.local(cluster.respPort(server) + NodeProcesses.CLUSTER_MODE_OFFSET);
     }
 
     private List<String> slotMapAddresses() {

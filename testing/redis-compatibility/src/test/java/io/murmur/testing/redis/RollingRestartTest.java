@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
 import java.nio.file.Path;
@@ -29,7 +30,6 @@ import redis.clients.jedis.HostAndPort;
 class RollingRestartTest {
 
     private static final int NODES = 3;
-    private static final int BASE_PORT = 7561;
     private static final int COUNTERS_PER_LIBRARY = 3;
     private static final int INCREMENTS_PER_PHASE = 100;
     private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
@@ -75,14 +75,9 @@ class RollingRestartTest {
 
     @Test
     void incrementsApplyExactlyOnceDuringRollingRestart() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(
-                folder.resolve("cluster"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx256m"))) {
-            cluster.checkPorts();
-            cluster.prepareFolder();
-            cluster.startFounders();
-            for (int node = 0; node < NODES; node++) {
-                cluster.awaitReady(node);
-            }
+        try (LocalCluster cluster = NodeProcesses.builder(folder.resolve("cluster"), NODES)
+                .jvmOptions("-Xmx256m")
+                .start()) {
             List<Counter> counters = new ArrayList<>();
             for (int i = 0; i < COUNTERS_PER_LIBRARY; i++) {
                 int port = cluster.respPort(i % NODES);

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.masterreplica.MasterReplica;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +46,6 @@ import redis.clients.jedis.exceptions.JedisException;
 class SentinelTest {
 
     private static final int NODES = 3;
-    private static final int BASE_PORT = 7521;
     static final String MASTER = "mymaster";
     private static final int WRITES_PER_PHASE = 60;
     /** The command timeout. By default, some clients wait for a minute or forever. */
@@ -59,18 +60,14 @@ class SentinelTest {
         FROZEN
     }
 
-    private final LocalCluster cluster = new LocalCluster(
-            Path.of("target", "sentinel"), BASE_PORT, NODES, NODES, MurmurServers.FLAGS, List.of("-Xmx512m"));
+    private final LocalCluster cluster = NodeProcesses.builder(Path.of("target", "sentinel"), NODES)
+            .jvmOptions("-Xmx512m")
+            .build();
     private final List<SteadyWriter> writers = new ArrayList<>();
 
     @BeforeEach
     void start() throws Exception {
-        cluster.checkPorts();
-        cluster.prepareFolder();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        cluster.startEmpty();
         Await.until("all nodes report one master", WAIT_TIMEOUT, () -> masters().size() == 1);
     }
 
@@ -210,14 +207,14 @@ class SentinelTest {
         switch (fault) {
             case KILLED -> cluster.kill(lost);
             case STOPPED -> cluster.process(lost).destroy();
-            case FROZEN -> FaultInjectingCluster.signal("STOP", cluster.process(lost));
+            case FROZEN -> Processes.signal(cluster.process(lost), "STOP");
         }
         try {
             awaitMore();
         } finally {
             printStatistics(fault.name());
             if (fault == Fault.FROZEN) {
-                FaultInjectingCluster.signal("CONT", cluster.process(lost));
+                Processes.signal(cluster.process(lost), "CONT");
             }
         }
         checkAcknowledged(nodes().get((lost + 1) % NODES));

@@ -1,6 +1,6 @@
 package io.murmur.testing.redis;
 
-import java.nio.file.Path;
+import io.murmur.cli.NodeProcesses;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
@@ -10,8 +10,6 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * {@code -Dredis.servers=redis} they are real Redis servers, which verifies that the tests expect only Redis behavior.
  */
 final class SharedServers implements ParameterResolver {
-
-    private static final Path FOLDER = Path.of("target");
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -28,8 +26,8 @@ final class SharedServers implements ParameterResolver {
     private static Servers start() {
         try {
             return System.getProperty("redis.servers", "murmur").equals("redis")
-                    ? RedisServers.start(FOLDER.resolve("redis"))
-                    : MurmurServers.start(FOLDER.resolve("murmur"));
+                    ? new RedisServers(NodeProcesses.folderOfThisJvm("redis"))
+                    : MurmurServers.start(NodeProcesses.folderOfThisJvm("murmur"));
         } catch (Exception e) {
             throw new IllegalStateException("the servers cannot be started", e);
         }

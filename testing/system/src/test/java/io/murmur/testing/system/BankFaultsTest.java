@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class BankFaultsTest {
-    private static final int BASE_PORT = 26_560;
     private static final int WORKERS = 4;
 
     private final List<Worker> workers = new ArrayList<>();
@@ -48,8 +47,8 @@ class BankFaultsTest {
 
     @Test
     void transfersAreAppliedOnceWhileNodesAreKilledFrozenAndCutOff(@TempDir Path folder) throws Exception {
-        try (PeerRelays relays = new PeerRelays(folder, BASE_PORT);
-                Nodes nodes = Nodes.start("bank-faults", BASE_PORT, relays)) {
+        try (PeerRelays relays = new PeerRelays(folder);
+                Nodes nodes = Nodes.start("bank-faults", relays)) {
             startWorkers(nodes, false);
             for (int node = 0; node < Nodes.FOUNDERS; node++) {
                 relays.duringEachFault(nodes, node, this::awaitProgress);
@@ -65,7 +64,7 @@ class BankFaultsTest {
     @Test
     void noTransferFromOneHotAccountFails() throws Exception {
         int warmUpEvents;
-        try (Nodes nodes = Nodes.start("bank-hot-account", BASE_PORT)) {
+        try (Nodes nodes = Nodes.start("bank-hot-account")) {
             startWorkers(nodes, true);
             // Seven JVMs that start together can be too slow for the timeout, whatever the keys.
             awaitProgress();

@@ -3,6 +3,7 @@ package io.murmur.testing.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -29,7 +30,7 @@ class ConsistencyTest {
     @BeforeAll
     static void startCluster() throws Exception {
         // With small memtables, flushes and compactions run during the tests.
-        nodes = Nodes.start("consistency", 26_100, "storage.memtable-bytes=1MiB", "storage.log-segment-bytes=1MiB");
+        nodes = Nodes.start("consistency", "storage.memtable-bytes=1MiB", "storage.log-segment-bytes=1MiB");
     }
 
     @AfterAll
@@ -55,7 +56,7 @@ class ConsistencyTest {
                     hot.read(0);
                 }
             })) {
-                Nodes.Action progress = () -> {
+                NodeProcesses.Action progress = () -> {
                     load.awaitMore("writes", hot::writes, 100);
                     load.awaitMore("reads", hot::reads, 100);
                 };
@@ -101,7 +102,7 @@ class ConsistencyTest {
                 }
             }
             Nodes.await("the value is cached", () -> ignoreFailure(read));
-            Nodes.Action readFails = () -> {
+            NodeProcesses.Action readFails = () -> {
                 awaitStalenessBound();
                 assertThatThrownBy(() -> near.get("near")).isInstanceOf(MurmurException.class);
             };
@@ -121,7 +122,7 @@ class ConsistencyTest {
                 registers.write(thread * keysPerThread + random.nextInt(keysPerThread));
                 registers.read(random.nextInt(threads * keysPerThread));
             })) {
-                Nodes.Action progress = () -> load.awaitMore("writes", registers::writes, 3_000);
+                NodeProcesses.Action progress = () -> load.awaitMore("writes", registers::writes, 3_000);
                 progress.run();
                 nodes.whileKilled(2, progress);
                 progress.run();

@@ -30,7 +30,7 @@ class HeavyLoadTest {
 
     @BeforeAll
     static void startCluster() throws Exception {
-        nodes = Nodes.start("heavy-load", 26_130, "storage.memtable-bytes=4MiB", "storage.log-segment-bytes=1MiB");
+        nodes = Nodes.start("heavy-load", "storage.memtable-bytes=4MiB", "storage.log-segment-bytes=1MiB");
         redis = RedisClient.create();
     }
 

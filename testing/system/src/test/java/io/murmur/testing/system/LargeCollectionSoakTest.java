@@ -35,7 +35,7 @@ class LargeCollectionSoakTest {
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void listSurvivesRestartAndRebalancingAndDeletionFreesTheDisk() throws Exception {
-        try (Nodes nodes = Nodes.start("large-collection", 26_790);
+        try (Nodes nodes = Nodes.start("large-collection");
                 RedisClient client =
                         RedisClient.create("redis://" + nodes.redisAddresses().getFirst())) {
             try (var connection = client.connect()) {

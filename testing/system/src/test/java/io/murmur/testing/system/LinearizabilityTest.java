@@ -3,6 +3,7 @@ package io.murmur.testing.system;
 import static io.murmur.simulation.register.RegisterAction.FOREVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConditionalResult;
@@ -49,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class LinearizabilityTest {
 
-    private static final int BASE_PORT = 26_170;
     private static final int SKEW_MILLIS = 100;
     private static final int REDIS_CLIENTS = 6;
     private static final int JAVA_CLIENTS = 3;
@@ -65,7 +65,7 @@ class LinearizabilityTest {
 
     private interface Faults {
         /** Injects faults. {@code progress} waits until some hundred more operations have succeeded. */
-        void inject(Nodes nodes, PeerRelays relays, Nodes.Action progress) throws Exception;
+        void inject(Nodes nodes, PeerRelays relays, NodeProcesses.Action progress) throws Exception;
     }
 
     @Test
@@ -94,8 +94,8 @@ class LinearizabilityTest {
     }
 
     private void runAndCheck(Path folder, int operationsPerPhase, Faults faults) throws Exception {
-        try (PeerRelays relays = new PeerRelays(folder, BASE_PORT, SKEW_MILLIS);
-                Nodes nodes = Nodes.start("contended-keys", BASE_PORT, relays);
+        try (PeerRelays relays = new PeerRelays(folder, SKEW_MILLIS);
+                Nodes nodes = Nodes.start("contended-keys", relays);
                 MurmurClient client = nodes.client()) {
             Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
             try (Load load = new Load(REDIS_CLIENTS + JAVA_CLIENTS, thread -> runOne(nodes, cache, thread))) {
@@ -119,7 +119,7 @@ class LinearizabilityTest {
     private void runOne(Nodes nodes, Cache<String, String> cache, int thread) {
         boolean isRedis = thread < REDIS_CLIENTS;
         if (isRedis && !connections.containsKey(thread)) {
-            Nodes.await("the node serves commands", () -> connect(thread, nodes.redisPort(thread % Nodes.FOUNDERS)));
+            Nodes.await("the node serves commands", () -> connect(thread, nodes.respPort(thread % Nodes.FOUNDERS)));
         }
         long number = started.incrementAndGet();
         String key = "key-" + number / OPERATIONS_PER_KEY;

@@ -3,6 +3,7 @@ package io.murmur.testing.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
  * intervals are comparable.
  */
 class LockFaultsTest {
-    private static final int BASE_PORT = 26_160;
     private static final int WORKERS = 4;
     private static final long SECOND = 1_000_000_000;
 
@@ -84,11 +84,11 @@ class LockFaultsTest {
     /** Repeats all faults until {@code total} acquisitions, with at least {@code step} per worker during each. */
     private void run(Path folder, int locks, int threads, int step, int total) throws Exception {
         int round = 0;
-        try (PeerRelays relays = new PeerRelays(folder, BASE_PORT);
-                Nodes nodes = Nodes.start("lock-faults", BASE_PORT, relays);
+        try (PeerRelays relays = new PeerRelays(folder);
+                Nodes nodes = Nodes.start("lock-faults", relays);
                 MurmurClient client = nodes.client()) {
             for (int i = 0; i < WORKERS; i++) {
-                workers.add(new Worker(locks, threads));
+                workers.add(new Worker(nodes, locks, threads));
             }
             for (; count(Kind.LOCK) < total || round == 0; round++) {
                 awaitProgress(step);
@@ -147,7 +147,8 @@ class LockFaultsTest {
         await("a leader is elected", () -> count(Kind.ELECTED) > 0);
         Worker leader = leader();
         int elections = leader.count(Kind.ELECTED);
-        Nodes.whilePaused(leader.process, () -> await("another worker takes over", () -> !leader().equals(leader)));
+        NodeProcesses.whilePaused(
+                leader.process, () -> await("another worker takes over", () -> !leader().equals(leader)));
         await("the paused worker's listener is called", () -> leader.count(Kind.DEPOSED) >= elections);
     }
 
@@ -244,22 +245,12 @@ class LockFaultsTest {
         private final Thread reader;
         private volatile long leaderToken;
 
-        Worker(int locks, int threads) throws IOException {
-            process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx128m",
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            LockWorker.class.getName(),
-                            "localhost:" + BASE_PORT,
-                            String.valueOf(locks),
-                            String.valueOf(threads))
-                    .redirectError(Path.of("target", "lock-faults", "worker-" + workers.size() + ".log")
-                            .toFile())
-                    .start();
+        Worker(Nodes nodes, int locks, int threads) throws IOException {
+            process = nodes.startWorker(
+                    LockWorker.class,
+                    "worker-" + workers.size() + ".log",
+                    String.valueOf(locks),
+                    String.valueOf(threads));
             reader = Thread.ofPlatform()
                     .daemon()
                     .start(() -> process.inputReader().lines().forEach(this::read));

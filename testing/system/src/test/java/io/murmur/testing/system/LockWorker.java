@@ -1,5 +1,6 @@
 package io.murmur.testing.system;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.client.FencedLock;
 import io.murmur.client.FencedReadWriteLock;
 import io.murmur.client.LeaseLostException;
@@ -100,7 +101,7 @@ final class LockWorker {
         out.flush();
     }
 
-    private void repeat(int threadCount, Nodes.Action action) {
+    private void repeat(int threadCount, NodeProcesses.Action action) {
         for (int i = 0; i < threadCount; i++) {
             threads.add(Thread.startVirtualThread(() -> {
                 while (!isStopped) {

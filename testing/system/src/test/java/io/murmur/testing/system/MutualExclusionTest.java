@@ -2,6 +2,7 @@ package io.murmur.testing.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -67,12 +68,12 @@ class MutualExclusionTest {
     }
 
     private interface Fault {
-        void during(int node, Nodes.Action action) throws Exception;
+        void during(int node, NodeProcesses.Action action) throws Exception;
     }
 
     @BeforeAll
     static void startCluster() throws Exception {
-        nodes = Nodes.start("mutual-exclusion", 26_110);
+        nodes = Nodes.start("mutual-exclusion");
     }
 
     @AfterAll
@@ -110,7 +111,7 @@ class MutualExclusionTest {
                 String lock = prefix + attempts.getAndIncrement() / ATTEMPTS_PER_LOCK;
                 attempt(thread, clients.get(thread % CLIENTS), lock, resource);
             })) {
-                Nodes.Action progress = () -> load.awaitMore("acquisitions", acquisitions::get, 20);
+                NodeProcesses.Action progress = () -> load.awaitMore("acquisitions", acquisitions::get, 20);
                 progress.run();
                 for (int node : victims) {
                     fault.during(node, progress);

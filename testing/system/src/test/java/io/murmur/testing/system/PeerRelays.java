@@ -1,5 +1,6 @@
 package io.murmur.testing.system;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,17 +22,18 @@ import java.util.function.Predicate;
 final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
 
     private final List<ServerSocket> listeners = new ArrayList<>();
+    private final int basePort = NodeProcesses.reservePorts(Nodes.FOUNDERS + 1);
     private final Path folder;
     private volatile CompletableFuture<Boolean> healed = CompletableFuture.completedFuture(true);
     private volatile Predicate<List<Integer>> isCut = ends -> false;
     private final long skewMillis;
 
-    PeerRelays(Path folder, int basePort) throws IOException {
-        this(folder, basePort, 0);
+    PeerRelays(Path folder) throws IOException {
+        this(folder, 0);
     }
 
     /** Also sets the first node's clock ahead by {@code skewMillis}, and the third node's clock behind by as much. */
-    PeerRelays(Path folder, int basePort, long skewMillis) throws IOException {
+    PeerRelays(Path folder, long skewMillis) throws IOException {
         this.skewMillis = skewMillis;
         this.folder = folder;
         for (int from = 0; from < Nodes.FOUNDERS; from++) {
@@ -44,6 +46,11 @@ final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
                 Thread.ofPlatform().daemon().start(() -> accept(listener, ends));
             }
         }
+    }
+
+    /** Returns the port on which the first node must listen. */
+    int basePort() {
+        return basePort;
     }
 
     private Path hostsFile(int node) {
@@ -69,16 +76,16 @@ final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
     }
 
     /** Holds back all data between a node and its peers while the action runs. The connections stay open. */
-    void whileCutOff(int node, Nodes.Action action) throws Exception {
+    void whileCutOff(int node, NodeProcesses.Action action) throws Exception {
         whileCut(ends -> ends.contains(node), action);
     }
 
     /** Holds back all data between two nodes while the action runs. */
-    void whileLinkIsCut(int one, int other, Nodes.Action action) throws Exception {
+    void whileLinkIsCut(int one, int other, NodeProcesses.Action action) throws Exception {
         whileCut(ends -> ends.contains(one) && ends.contains(other), action);
     }
 
-    private void whileCut(Predicate<List<Integer>> links, Nodes.Action action) throws Exception {
+    private void whileCut(Predicate<List<Integer>> links, NodeProcesses.Action action) throws Exception {
         healed = new CompletableFuture<>();
         isCut = links;
         try {
@@ -90,7 +97,7 @@ final class PeerRelays implements LocalCluster.Hosts, AutoCloseable {
     }
 
     /** Kills, freezes and cuts off a node, and runs an action before and during each of these faults. */
-    void duringEachFault(Nodes nodes, int node, Nodes.Action action) throws Exception {
+    void duringEachFault(Nodes nodes, int node, NodeProcesses.Action action) throws Exception {
         action.run();
         nodes.whileKilled(node, action);
         action.run();

@@ -33,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class QueueFaultsTest {
-    private static final int BASE_PORT = 26_760;
     private static final int WORKERS = 3;
     private static final int ROUNDS = Integer.getInteger("rounds", Nodes.FOUNDERS);
 
@@ -51,8 +50,8 @@ class QueueFaultsTest {
     @Test
     void noMessageIsEarlyOrLostAndNoneEndsTwice(@TempDir Path folder) throws Exception {
         List<String> deadLetters = new ArrayList<>();
-        try (PeerRelays relays = new PeerRelays(folder, BASE_PORT);
-                Nodes nodes = Nodes.start("queue-faults", BASE_PORT, relays);
+        try (PeerRelays relays = new PeerRelays(folder);
+                Nodes nodes = Nodes.start("queue-faults", relays);
                 MurmurClient client = nodes.client()) {
             while (workers.size() < WORKERS) {
                 startWorker(nodes);

@@ -19,7 +19,7 @@ class RingChangeTest {
     @Test
     void noWriteIsLostWhenJoiningNodeIsKilledAndInitialMemberLeaves() throws Exception {
         // The newcomer needs several seconds for its 3 MB at this rate, so the kill interrupts the transfer.
-        try (Nodes nodes = Nodes.start("ring-change", 26_120, "streaming-rate=512KiB");
+        try (Nodes nodes = Nodes.start("ring-change", "streaming-rate=512KiB");
                 MurmurClient client = nodes.client()) {
             Registers registers = new Registers(client, "key-", THREADS * KEYS_PER_THREAD, 2048);
             AtomicIntegerArray next = new AtomicIntegerArray(THREADS);

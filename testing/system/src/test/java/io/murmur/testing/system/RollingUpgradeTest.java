@@ -8,6 +8,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.murmur.cli.Main;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
@@ -57,12 +58,6 @@ class RollingUpgradeTest {
     private static final String MAIN = Main.class.getName();
     private static final List<String> JVM_FLAGS = List.of("-ea:io.murmur...", "-Xmx256m", "-XX:TieredStopAtLevel=1");
 
-    /** Small memtables make each release read the other's SSTables as well as its commit log. */
-    private static final List<String> FLAGS = Stream.of(
-                    "shards=3", "partitions=64", "storage.free-disk-floor=0", "storage.memtable-bytes=256KiB")
-            .map(setting -> "--set=" + setting)
-            .toList();
-
     private record Build(String classPath, boolean hasTestVersion) {
         List<String> javaOptions() {
             return List.of("-D" + ClusterVersion.TEST_ONLY_PROPERTY + "=" + hasTestVersion, "-cp", classPath);
@@ -74,22 +69,19 @@ class RollingUpgradeTest {
     private int nextVersion;
     private int listedKeys;
     private int collectionSize;
-    private final LocalCluster cluster =
-            new LocalCluster(FOLDER, 26_190, NODES, NODES + 1, FLAGS, JVM_FLAGS, new LocalCluster.Hosts() {
-                @Override
-                public String address(int node) {
-                    return "127.0.0.1";
-                }
-
-                @Override
-                public List<String> run(int node, List<String> command) {
-                    List<String> words = new ArrayList<>(command);
-                    int index = words.indexOf("-cp");
-                    words.subList(index, index + 2).clear();
-                    words.addAll(index, builds[node].javaOptions());
-                    return words;
-                }
-            });
+    private final LocalCluster cluster = NodeProcesses.builder(FOLDER, NODES)
+            .newcomers(1)
+            // Small memtables make each release read the other's SSTables as well as its commit log.
+            .settings("partitions=64", "storage.memtable-bytes=256KiB")
+            .jvmOptions(JVM_FLAGS.toArray(String[]::new))
+            .command((node, command) -> {
+                List<String> words = new ArrayList<>(command);
+                int index = words.indexOf("-cp");
+                words.subList(index, index + 2).clear();
+                words.addAll(index, builds[node].javaOptions());
+                return words;
+            })
+            .build();
 
     @AfterEach
     void stop() {

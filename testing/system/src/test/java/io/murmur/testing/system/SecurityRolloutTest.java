@@ -10,6 +10,7 @@ import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.sync.RedisAdvancedClusterCommands;
 import io.murmur.cli.Main;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
@@ -60,39 +61,24 @@ class SecurityRolloutTest {
     private final String[] classPaths = new String[NODES];
     private final List<Application> applications = new ArrayList<>();
 
-    private final LocalCluster cluster = new LocalCluster(
-            FOLDER,
-            26_370,
-            NODES,
-            NODES,
-            List.of(
-                    "--set=shards=2",
-                    "--set=partitions=64",
-                    "--set=storage.free-disk-floor=0",
-                    // Long enough that a stall of the machine fails no request.
-                    "--set=timeouts.read=10s",
-                    "--set=timeouts.write=10s"),
-            List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
-            new LocalCluster.Hosts() {
-                @Override
-                public String address(int node) {
-                    return "127.0.0.1";
-                }
-
-                @Override
-                public List<String> run(int node, List<String> command) {
-                    List<String> words = new ArrayList<>(command);
-                    words.set(words.indexOf("-cp") + 1, classPaths[node]);
-                    words.addAll(List.of(
-                            "--set=security=" + modes[node],
-                            "--set=http.token=" + HTTP_TOKEN,
-                            "--set=users=" + FOLDER.resolve("users.yaml"),
-                            "--set=tls.trust=" + NODE_TRUST,
-                            "--set=tls.certificate=" + FOLDER.resolve(LocalCluster.name(node) + ".pem"),
-                            "--set=tls.key=" + FOLDER.resolve(LocalCluster.name(node) + ".key")));
-                    return words;
-                }
-            });
+    private final LocalCluster cluster = NodeProcesses.builder(FOLDER, NODES)
+            .settings("shards=2", "partitions=64")
+            // Long enough that a stall of the machine fails no request.
+            .settings("timeouts.read=10s", "timeouts.write=10s")
+            .jvmOptions("-Xmx256m", "-XX:TieredStopAtLevel=1")
+            .command((node, command) -> {
+                List<String> words = new ArrayList<>(command);
+                words.set(words.indexOf("-cp") + 1, classPaths[node]);
+                words.addAll(List.of(
+                        "--set=security=" + modes[node],
+                        "--set=http.token=" + HTTP_TOKEN,
+                        "--set=users=" + FOLDER.resolve("users.yaml"),
+                        "--set=tls.trust=" + NODE_TRUST,
+                        "--set=tls.certificate=" + FOLDER.resolve(LocalCluster.name(node) + ".pem"),
+                        "--set=tls.key=" + FOLDER.resolve(LocalCluster.name(node) + ".key")));
+                return words;
+            })
+            .build();
 
     /** Writes, reads and increments through both clients, and checks every result. */
     private final class Application implements AutoCloseable {

@@ -2,6 +2,7 @@ package io.murmur.testing.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.simulation.listappend.ListAppendCheck;
 import io.murmur.simulation.listappend.ListTransaction;
 import io.murmur.simulation.listappend.TransactionGenerator;
@@ -45,13 +46,13 @@ class StrictSerializabilityTest {
 
     /** Waits for {@code commitsPerPhase} commits before, during and after each fault. */
     private void injectFaultsAndCheck(int faults, int commitsPerPhase) throws Exception {
-        try (Nodes nodes = Nodes.start("serializability", 26_140)) {
+        try (Nodes nodes = Nodes.start("serializability")) {
             List<ListAppendClient> clients = IntStream.range(0, CLIENTS)
-                    .mapToObj(index -> new ListAppendClient("client " + index, nodes.redisPort(index % Nodes.FOUNDERS)))
+                    .mapToObj(index -> new ListAppendClient("client " + index, nodes.respPort(index % Nodes.FOUNDERS)))
                     .toList();
             try {
                 try (Load load = new Load(CLIENTS, thread -> runPipeline(clients.get(thread)))) {
-                    Nodes.Action progress = () -> load.awaitMore("commits", commits::get, commitsPerPhase);
+                    NodeProcesses.Action progress = () -> load.awaitMore("commits", commits::get, commitsPerPhase);
                     progress.run();
                     for (int fault = 0; fault < faults; fault++) {
                         if (fault % 2 == 0) {

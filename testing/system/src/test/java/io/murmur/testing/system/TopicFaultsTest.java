@@ -30,7 +30,6 @@ class TopicFaultsTest {
     private static final String CHANNEL = "numbers";
     private static final int CLIENTS = 4;
     private static final int BURST = 20;
-    private static final int BASE_PORT = 26_150;
 
     /** Fills the window of a frozen node within a few seconds, which blocks the publishers. */
     private static final String PADDING = " ".repeat(1_000);
@@ -88,9 +87,9 @@ class TopicFaultsTest {
     @Test
     void everyLossIsReportedAndNoMessageIsRepeatedOrReordered(@TempDir Path folder) throws Exception {
         List<MurmurClient> clients = new ArrayList<>();
-        try (PeerRelays relays = new PeerRelays(folder, BASE_PORT);
-                Nodes nodes = Nodes.start("topic-faults", BASE_PORT, relays, "replicas=2");
-                RedisClient redis = RedisClient.create("redis://127.0.0.1:" + nodes.redisPort(0))) {
+        try (PeerRelays relays = new PeerRelays(folder);
+                Nodes nodes = Nodes.start("topic-faults", relays, "replicas=2");
+                RedisClient redis = RedisClient.create("redis://127.0.0.1:" + nodes.respPort(0))) {
             subscribe(redis);
             List<Thread> publishers = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
@@ -157,7 +156,7 @@ class TopicFaultsTest {
     private static int busiestNode(Nodes nodes) {
         long[] counts = new long[Nodes.FOUNDERS];
         for (int node = 1; node < Nodes.FOUNDERS; node++) {
-            try (RedisClient redis = RedisClient.create("redis://127.0.0.1:" + nodes.redisPort(node))) {
+            try (RedisClient redis = RedisClient.create("redis://127.0.0.1:" + nodes.respPort(node))) {
                 counts[node] = redis.connect().sync().pubsubNumsub(CHANNEL).getOrDefault(CHANNEL, 0L);
             }
         }

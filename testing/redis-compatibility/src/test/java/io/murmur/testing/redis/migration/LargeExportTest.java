@@ -2,8 +2,10 @@ package io.murmur.testing.redis.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.Processes;
 import io.murmur.fixtures.RedisRelease;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
@@ -23,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeExportTest {
 
     private static final int NODES = 3;
-    private static final int BASE_PORT = 7591;
     private static final int HEAP_MIB = 48;
     private static final int ELEMENT_BYTES = 8 << 10;
 
@@ -35,14 +36,10 @@ class LargeExportTest {
     @Test
     @Timeout(900)
     void exportsValuesLargerThanItsHeap(@TempDir Path folder) throws Exception {
-        try (LocalCluster cluster =
-                new LocalCluster(folder.resolve("nodes"), BASE_PORT, NODES, NODES, List.of(), List.of("-Xmx512m"))) {
-            cluster.checkPorts();
-            cluster.prepareFolder();
-            cluster.startFounders();
-            for (int node = 0; node < NODES; node++) {
-                cluster.awaitReady(node);
-            }
+        try (LocalCluster cluster = NodeProcesses.builder(folder.resolve("nodes"), NODES)
+                .defaultShards()
+                .jvmOptions("-Xmx512m")
+                .start()) {
             try (RespClient redis = new RespClient(cluster.respPort(0))) {
                 writeAll(redis, i -> List.of("RPUSH", "list", element(i)));
                 writeAll(redis, i -> List.of("HSET", "hash", "" + i, element(i)));
@@ -53,7 +50,7 @@ class LargeExportTest {
             try (Transfers transfers = new Transfers("default", cluster.respPort(1), cluster.respPort(2))) {
                 before = transfers.awaitSome();
                 ExportTest.execute(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        Processes.JAVA,
                         "-Xmx" + HEAP_MIB + "m",
                         "-cp",
                         System.getProperty("java.class.path"),

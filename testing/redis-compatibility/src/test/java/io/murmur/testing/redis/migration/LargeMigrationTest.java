@@ -4,6 +4,7 @@ import static io.murmur.fixtures.RedisRelease.REDIS_8_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Stopwatch;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.fixtures.RedisDeployment;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class LargeMigrationTest {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofMinutes(3).plusMillis(2L * SIZE);
 
-    private final MurmurNodes nodes = new MurmurNodes("-Xmx1g", "-da:io.murmur...");
+    private final NodeProcesses nodes = MigrationRun.startNodes("-Xmx1g", "-da:io.murmur...");
     private final Stopwatch stopwatch = Stopwatch.createStarted();
 
     LargeMigrationTest() throws IOException, InterruptedException {}
@@ -40,7 +41,7 @@ class LargeMigrationTest {
 
     @Test
     void movesStandaloneServerAndGoesBack() throws Exception {
-        try (MigrationRun run = new MigrationRun(source().standalone(), nodes.target(), TIMEOUT);
+        try (MigrationRun run = new MigrationRun(source().standalone(), MigrationRun.target(nodes), TIMEOUT);
                 MixedWorkload workload = new MixedWorkload(run, SIZE, SIZE, WRITES_PER_SECOND)) {
             copy(run, workload);
             cutOverAndGoBack(run, workload);
@@ -51,7 +52,7 @@ class LargeMigrationTest {
     void movesClusterThroughFaultsAndGoesBack() throws Exception {
         RedisDeployment source =
                 source().options("--cluster-node-timeout", "15000").cluster(3, 1);
-        try (MigrationRun run = new MigrationRun(source, nodes.target(), TIMEOUT);
+        try (MigrationRun run = new MigrationRun(source, MigrationRun.target(nodes), TIMEOUT);
                 MixedWorkload workload = new MixedWorkload(run, SIZE, SIZE, WRITES_PER_SECOND)) {
             SourceFaults faults = new SourceFaults(source);
             List<Integer> masters = source.masters();

@@ -3,8 +3,11 @@ package io.murmur.testing.redis.migration;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.Main;
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -33,18 +36,15 @@ final class MigrateProcess implements AutoCloseable {
      * @param timeout the limit of each wait
      */
     MigrateProcess(List<String> arguments, int metricsPort, Path log, Duration timeout) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(LocalCluster.currentJvmFlags().toList());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.murmur.cli.Main", "migrate"));
+        List<String> command = new ArrayList<>(List.of("migrate"));
         command.addAll(arguments);
         if (metricsPort != 0) {
             command.addAll(List.of("--metrics-port", Integer.toString(metricsPort)));
         }
-        this.process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        this.process = Processes.start(
+                NodeProcesses.java(LocalCluster.currentJvmFlags().toList(), Main.class, command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile()));
         this.log = log;
         this.metricsPort = metricsPort;
         this.timeout = timeout;

@@ -7,6 +7,7 @@ import static io.murmur.fixtures.RedisRelease.VALKEY_9_1;
 import static io.murmur.testing.redis.migration.MigrationRun.source;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RedisDeployment;
 import io.murmur.fixtures.RedisRelease;
@@ -33,7 +34,7 @@ class MigrationFaultsTest {
 
     private static final String ALL_PERMISSIONS = "~* &* +@all";
 
-    private final MurmurNodes nodes = new MurmurNodes("-Xmx512m");
+    private final NodeProcesses nodes = MigrationRun.startNodes("-Xmx512m");
 
     MigrationFaultsTest() throws IOException, InterruptedException {}
 
@@ -43,7 +44,7 @@ class MigrationFaultsTest {
     }
 
     private MigrationRun run(RedisDeployment source) throws IOException {
-        return new MigrationRun(source, nodes.target());
+        return new MigrationRun(source, MigrationRun.target(nodes));
     }
 
     @ParameterizedTest
@@ -115,7 +116,7 @@ class MigrationFaultsTest {
             MigrateProcess migration = awaitLoading(run);
             nodes.whileKilled(1, () -> migration.awaitOutput("following: "));
             double fullCopies = migration.metric("full_copies_total");
-            for (int node = 0; node < MurmurNodes.NODES; node++) {
+            for (int node = 0; node < nodes.size(); node++) {
                 workload.catchUp();
                 nodes.whileKilled(node, () -> {
                     double goal = migration.metric("changes_total") + 1000;
@@ -136,7 +137,7 @@ class MigrationFaultsTest {
         try (MigrationRun run = run(source);
                 MixedWorkload workload = new MixedWorkload(run, 20_000, 20_000, 300)) {
             MigrateProcess migration = awaitLoading(run);
-            nodes.whileFrozen(() -> {
+            nodes.whileAllPaused(() -> {
                 assertThat(migration.output()).doesNotContain("following: ");
                 // 30 MB exceed the limit and the sockets' buffers.
                 for (int i = 0; i < 300; i++) {

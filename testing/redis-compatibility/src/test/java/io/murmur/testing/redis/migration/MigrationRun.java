@@ -2,6 +2,7 @@ package io.murmur.testing.redis.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RedisDeployment;
@@ -214,5 +215,19 @@ final class MigrationRun implements AutoCloseable {
     public void close() {
         processes.forEach(MigrateProcess::close);
         source.close();
+    }
+
+    /** Starts three node processes to migrate to. */
+    static NodeProcesses startNodes(String... jvmOptions) throws IOException, InterruptedException {
+        Path folder = Files.createTempDirectory(Files.createDirectories(FOLDER), "nodes-");
+        return NodeProcesses.builder(folder, 3)
+                .defaultShards()
+                .jvmOptions(jvmOptions)
+                .start();
+    }
+
+    /** Returns the ports of the first node. */
+    static Target target(NodeProcesses nodes) {
+        return new Target(nodes.httpPort(0), nodes.respPort(0));
     }
 }

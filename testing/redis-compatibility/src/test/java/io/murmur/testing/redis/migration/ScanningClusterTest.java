@@ -2,6 +2,7 @@ package io.murmur.testing.redis.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.KeyspaceSnapshot;
@@ -25,19 +26,17 @@ import redis.clients.jedis.HostAndPort;
 @Tag("soak")
 class ScanningClusterTest {
     private static final String HOST = "127.0.0.1";
-    private static final int BASE_PORT = 7591;
 
     @ParameterizedTest
     @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
     void copiesAllAgainOnlyAfterFailover(RedisRelease release, @TempDir Path folder) throws Exception {
-        try (LocalCluster murmur = new LocalCluster(folder.resolve("node"), BASE_PORT, 1, 1, List.of(), List.of());
+        try (LocalCluster murmur = NodeProcesses.builder(folder.resolve("node"), 1)
+                        .defaultShards()
+                        .jvmOptions("-Xmx512m")
+                        .start();
                 RedisDeployment redis = RedisDeployment.of(release, folder)
                         .options("--notify-keyspace-events", "EA")
                         .cluster(3, 1)) {
-            murmur.checkPorts();
-            murmur.prepareFolder();
-            murmur.startFounders();
-            murmur.awaitReady(0);
             List<HostAndPort> redisPorts = List.of(new HostAndPort(HOST, murmur.respPort(0)));
             List<Integer> masters = redis.masters();
             try (MurmurClient client =
