@@ -4,4 +4,5 @@ module io.murmur.model {
 
     exports io.murmur.model;
     exports io.murmur.model.ring;
+    exports io.murmur.model.stats;
 }

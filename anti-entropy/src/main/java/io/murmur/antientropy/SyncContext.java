@@ -1,6 +1,7 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.Backoff;
+import io.murmur.cluster.Throttle;
 
 /**
  * The components shared by all repairs and catch-ups of a shard.

@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Backoff;
 import io.murmur.cluster.RingSource;
+import io.murmur.cluster.Throttle;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.CacheRange;

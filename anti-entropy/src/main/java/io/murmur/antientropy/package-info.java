@@ -18,7 +18,7 @@
  *       {@link MerkleTree}, and {@link ScannedSlotDigests} recomputes them.
  *   <li>{@link MerkleLeaves}, {@link LeafSums}, {@link Digests} and {@link EntryHash} compute the hashes.
  *   <li>{@link SteppedScan} and {@link BatchedCellReader} read storage in small batches.
- *   <li>{@link Throttle}, {@link WireBytes} and {@link BoundedPage} limit the transfer rate and message size.
+ *   <li>{@link BoundedPage} limits the message size.
  * </ul>
  */
 @NullMarked

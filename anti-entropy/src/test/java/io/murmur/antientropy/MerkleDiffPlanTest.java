@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Compare;
 import io.murmur.antientropy.MerkleDiffPlan.DiffStep.Copy;
 import io.murmur.cluster.Backoff;
+import io.murmur.cluster.Throttle;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.model.Digest;

@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.model.stats.DurationHistogram;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -16,11 +17,6 @@ import java.util.TreeMap;
  */
 public final class Latencies {
 
-    private static final long[] BOUNDS_MICROS = {
-        100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000,
-        5_000_000
-    };
-
     /** The request types that have a histogram. */
     public enum Operation {
         GET,
@@ -36,58 +32,19 @@ public final class Latencies {
         GET_RING
     }
 
-    /** The latency histogram of one operation. The buckets are not cumulative. */
-    public static final class Histogram {
-        private final long[] buckets = new long[BOUNDS_MICROS.length + 1];
-        private long count;
-        private long sumNanos;
-
-        /** Returns the count of each bucket; see {@link Latencies#boundsMicros}. */
-        public long[] buckets() {
-            return buckets.clone();
-        }
-
-        /** Returns the total duration of all requests. */
-        public long sumNanos() {
-            return sumNanos;
-        }
-
-        void add(Histogram other) {
-            for (int i = 0; i < buckets.length; i++) {
-                buckets[i] += other.buckets[i];
-            }
-            count += other.count;
-            sumNanos += other.sumNanos;
-        }
-
-        /** Adds the difference {@code to - from} to this histogram. */
-        void add(Histogram to, Histogram from) {
-            for (int i = 0; i < buckets.length; i++) {
-                buckets[i] += to.buckets[i] - from.buckets[i];
-            }
-            count += to.count - from.count;
-            sumNanos += to.sumNanos - from.sumNanos;
-        }
-    }
-
-    private final Map<Operation, Histogram> histograms = new EnumMap<>(Operation.class);
+    private final Map<Operation, DurationHistogram> histograms = new EnumMap<>(Operation.class);
     private final Map<String, Long> failures = new TreeMap<>();
 
     public Latencies() {
         for (Operation operation : Operation.values()) {
-            histograms.put(operation, new Histogram());
+            histograms.put(operation, new DurationHistogram());
         }
         // Start each counter at 0, so that rate queries also see the first failure.
         Failure.NAMES.forEach(name -> failures.put(name, 0L));
     }
 
-    /** Returns the upper bounds of the buckets in microseconds. The last bucket is unbounded. */
-    public static long[] boundsMicros() {
-        return BOUNDS_MICROS.clone();
-    }
-
     /** Returns an unmodifiable view of the histogram of each operation. */
-    public Map<Operation, Histogram> histograms() {
+    public Map<Operation, DurationHistogram> histograms() {
         return Collections.unmodifiableMap(histograms);
     }
 
@@ -98,10 +55,7 @@ public final class Latencies {
 
     /** Records the duration of one request. */
     public void record(Operation operation, long nanos) {
-        Histogram histogram = histogram(operation);
-        histogram.count++;
-        histogram.sumNanos += nanos;
-        histogram.buckets[bucket(nanos / 1000)]++;
+        histogram(operation).record(nanos);
     }
 
     /** Records the duration of a request, and its failure if it failed. */
@@ -140,7 +94,7 @@ public final class Latencies {
         failures.merge(failure.name(), 1L, Long::sum);
     }
 
-    private Histogram histogram(Operation operation) {
+    private DurationHistogram histogram(Operation operation) {
         return Objects.requireNonNull(histograms.get(operation));
     }
 
@@ -177,14 +131,6 @@ public final class Latencies {
         };
     }
 
-    private static int bucket(long micros) {
-        int bucket = 0;
-        while (bucket < BOUNDS_MICROS.length && micros > BOUNDS_MICROS[bucket]) {
-            bucket++;
-        }
-        return bucket;
-    }
-
     public void add(Latencies other) {
         other.histograms.forEach((operation, histogram) -> histogram(operation).add(histogram));
         other.failures.forEach((name, count) -> failures.merge(name, count, Long::sum));
@@ -193,38 +139,23 @@ public final class Latencies {
     /** Returns the latencies recorded since an earlier snapshot, without failure counts. */
     public Latencies since(Latencies earlier) {
         Latencies since = new Latencies();
-        histograms.forEach((operation, now) -> since.histogram(operation).add(now, earlier.histogram(operation)));
+        histograms.forEach(
+                (operation, now) -> since.histogram(operation).add(now).subtract(earlier.histogram(operation)));
         return since;
     }
 
     /** Returns the number of requests, excluding ring lookups. */
     public long requests() {
-        return dataRequestHistogram().count;
+        return dataRequestHistogram().count();
     }
 
-    /**
-     * Estimates a latency quantile by linear interpolation within a bucket, excluding ring lookups. Returns 0 if there
-     * were no requests.
-     *
-     * @param quantile the quantile, greater than 0 and at most 1
-     */
+    /** Estimates a latency quantile in (0, 1], excluding ring lookups. Returns 0 if there were no requests. */
     public long quantileMicros(double quantile) {
-        Histogram all = dataRequestHistogram();
-        double left = quantile * all.count;
-        for (int i = 0; i < all.buckets.length && all.count > 0; i++) {
-            if (left <= all.buckets[i]) {
-                long from = i == 0 ? 0 : BOUNDS_MICROS[i - 1];
-                // The last bucket has no upper bound, so report its lower bound.
-                long to = i == BOUNDS_MICROS.length ? from : BOUNDS_MICROS[i];
-                return from + Math.round((to - from) * left / all.buckets[i]);
-            }
-            left -= all.buckets[i];
-        }
-        return 0;
+        return dataRequestHistogram().quantileMicros(quantile);
     }
 
-    private Histogram dataRequestHistogram() {
-        Histogram all = new Histogram();
+    private DurationHistogram dataRequestHistogram() {
+        DurationHistogram all = new DurationHistogram();
         histograms.forEach((operation, histogram) -> {
             if (operation != Operation.GET_RING) {
                 all.add(histogram);

@@ -1,5 +1,6 @@
 package io.murmur.handoff;
 
+import io.murmur.cluster.Throttle;
 import java.time.Duration;
 
 /**
@@ -16,29 +17,22 @@ final class HintSendRate {
 
     private final long minRate;
     private final long maxRate;
-    private long bytesPerSecond;
+    private final Throttle throttle;
     private long fastAckedBytes;
-    private long freeAtNanos;
 
     HintSendRate(HintDeliverySettings settings, long nowNanos) {
         this.minRate = settings.minBytesPerSecond();
         this.maxRate = settings.maxBytesPerSecond();
-        this.bytesPerSecond = settings.initialBytesPerSecond();
-        this.freeAtNanos = nowNanos;
+        this.throttle = new Throttle(settings.initialBytesPerSecond(), nowNanos);
     }
 
     long bytesPerSecond() {
-        return bytesPerSecond;
+        return throttle.bytesPerSecond();
     }
 
     /** Reserves {@code bytes}, and returns how long to wait before sending them. */
     Duration reserve(long bytes, long nowNanos) {
-        if (freeAtNanos - nowNanos < 0) {
-            freeAtNanos = nowNanos;
-        }
-        Duration wait = Duration.ofNanos(freeAtNanos - nowNanos);
-        freeAtNanos += Math.round(bytes * 1e9 / bytesPerSecond);
-        return wait;
+        return throttle.reserve(bytes, nowNanos);
     }
 
     /** Records the size and latency of an acknowledged batch, and may raise the rate. */
@@ -48,15 +42,15 @@ final class HintSendRate {
             return;
         }
         fastAckedBytes += bytes;
-        if (fastAckedBytes >= bytesPerSecond / QUARTER) {
-            bytesPerSecond = Math.min(maxRate, bytesPerSecond * 2);
+        if (fastAckedBytes >= bytesPerSecond() / QUARTER) {
+            throttle.setBytesPerSecond(Math.min(maxRate, bytesPerSecond() * 2));
             fastAckedBytes = 0;
         }
     }
 
     /** Halves the rate after an overload or timeout. */
     void onOverload() {
-        bytesPerSecond = Math.max(minRate, bytesPerSecond / 2);
+        throttle.setBytesPerSecond(Math.max(minRate, bytesPerSecond() / 2));
         fastAckedBytes = 0;
     }
 }

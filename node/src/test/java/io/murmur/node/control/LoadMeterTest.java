@@ -6,6 +6,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
+import io.murmur.model.stats.DurationHistogram;
 import io.murmur.node.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LoadMeterTest {
 
     private static final long SECOND = 1_000_000_000L;
-    private static final long[] BOUNDS_MICROS = Latencies.boundsMicros();
+    private static final long[] BOUNDS_MICROS = DurationHistogram.boundsMicros();
 
     @TempDir
     private Path folder = Path.of(".");

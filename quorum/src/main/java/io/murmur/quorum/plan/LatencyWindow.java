@@ -1,5 +1,8 @@
 package io.murmur.quorum.plan;
 
+import io.murmur.model.stats.DecayingHistogram;
+import io.murmur.model.stats.LogBuckets;
+
 /**
  * Tracks the recent response times of one peer: an exponentially weighted mean for ranking replicas, and the 99th
  * percentile for the hedge delay. The histogram has four buckets per power of two. All counts are halved when they
@@ -13,8 +16,7 @@ public final class LatencyWindow {
     /** The 99th percentile assumed for a peer with too few samples. */
     static final long UNKNOWN_P99_NANOS = 50_000_000;
 
-    private final int[] counts = new int[BUCKETS];
-    private int total;
+    private final DecayingHistogram histogram = new DecayingHistogram(new LogBuckets(2), BUCKETS);
     private int sinceRefresh;
     private long meanNanos;
     private long p99Nanos = UNKNOWN_P99_NANOS;
@@ -22,11 +24,11 @@ public final class LatencyWindow {
     public void record(long nanos) {
         long sample = Math.max(0, nanos);
         meanNanos = meanNanos == 0 ? sample : meanNanos + (sample - meanNanos) / 16;
-        counts[bucketOf(sample)]++;
-        total++;
+        histogram.record(sample);
         if (++sinceRefresh >= REFRESH) {
             sinceRefresh = 0;
-            refresh();
+            p99Nanos = histogram.p99Nanos();
+            histogram.decay(WINDOW);
         }
     }
 
@@ -38,43 +40,5 @@ public final class LatencyWindow {
     /** Returns the upper bound of the bucket that contains the 99th percentile. */
     long p99Nanos() {
         return p99Nanos;
-    }
-
-    private void refresh() {
-        int beyond = total / 100;
-        int seen = 0;
-        int bucket = BUCKETS - 1;
-        while (bucket > 0 && seen + counts[bucket] <= beyond) {
-            seen += counts[bucket];
-            bucket--;
-        }
-        p99Nanos = upperBoundNanos(bucket);
-        if (total >= WINDOW) {
-            total = 0;
-            for (int i = 0; i < BUCKETS; i++) {
-                counts[i] /= 2;
-                total += counts[i];
-            }
-        }
-    }
-
-    /** Returns the bucket index: four buckets per power of two, starting at 1 microsecond. */
-    private static int bucketOf(long nanos) {
-        long micros = nanos / 1000;
-        if (micros < 4) {
-            return (int) micros;
-        }
-        int doublings = 63 - Long.numberOfLeadingZeros(micros);
-        int quarter = (int) (micros >>> (doublings - 2)) & 3;
-        return Math.min(BUCKETS - 1, (doublings - 1) * 4 + quarter);
-    }
-
-    private static long upperBoundNanos(int bucket) {
-        if (bucket < 4) {
-            return (bucket + 1) * 1000L;
-        }
-        int doublings = bucket / 4 + 1;
-        int quarter = bucket % 4;
-        return ((5L + quarter) << (doublings - 2)) * 1000L;
     }
 }

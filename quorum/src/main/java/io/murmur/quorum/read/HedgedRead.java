@@ -1,6 +1,7 @@
 package io.murmur.quorum.read;
 
 import io.murmur.cluster.Timers.Timer;
+import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hedges one read: sends requests to other replicas when a replica is slower than its 99th percentile (Dean and
- * Barroso, "The Tail at Scale", 2013). {@link HedgedReadLimiter} limits these requests, unless the slow replica has
+ * Barroso, "The Tail at Scale", 2013). {@link RetryBudget} limits these requests, unless the slow replica has
  * stalled or is down. Not thread-safe.
  */
 final class HedgedRead {
@@ -38,7 +39,7 @@ final class HedgedRead {
 
     private final CallContext context;
     private final ReplicaPlan plan;
-    private final HedgedReadLimiter limiter;
+    private final RetryBudget limiter;
     private final Read read;
 
     /** Each replica's total reply count when hedging started, by replica index. */

@@ -96,7 +96,7 @@ final class MemoryReads {
         boolean canExpire = held instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
         long wallMillis = canExpire ? context.wallMillis() : 0;
         if (isSingleReplica) {
-            shared.hedgeLimiter().recordRead();
+            shared.hedgeLimiter().recordRequest();
             complete(read, 1 << plan.self(), wallMillis);
             return true;
         }
@@ -105,7 +105,7 @@ final class MemoryReads {
         }
         ReadBatch batch = batchFor(read);
         if (batch != null) {
-            shared.hedgeLimiter().recordRead();
+            shared.hedgeLimiter().recordRequest();
             batch.add(read, held);
         }
         return batch != null;

@@ -141,7 +141,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
             fail(Failure.Timeout.notStarted(rule.required(0, plan)));
             return;
         }
-        call.hedgeLimiter().recordRead();
+        call.hedgeLimiter().recordRequest();
         id = context.calls().open(this);
         int targets = call.nearestOf(alive);
         initiallyContacted = targets;

@@ -5,6 +5,7 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
@@ -12,6 +13,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Value;
 import io.murmur.protocol.Failure;
@@ -112,7 +114,7 @@ final class ReadCall {
         return rule;
     }
 
-    HedgedReadLimiter hedgeLimiter() {
+    RetryBudget hedgeLimiter() {
         return shared.hedgeLimiter();
     }
 

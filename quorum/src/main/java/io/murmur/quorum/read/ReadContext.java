@@ -1,5 +1,6 @@
 package io.murmur.quorum.read;
 
+import io.murmur.model.stats.RetryBudget;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.paxos.CasCoordinator;
 
@@ -12,6 +13,6 @@ import io.murmur.quorum.paxos.CasCoordinator;
 record ReadContext(
         CallContext context,
         CasCoordinator atomics,
-        HedgedReadLimiter hedgeLimiter,
+        RetryBudget hedgeLimiter,
         ReadRepair.Registry repairs,
         long timeoutNanos) {}

@@ -3,6 +3,7 @@ package io.murmur.quorum.read;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts the reads that one shard coordinates: from memory where possible, otherwise as a {@link PendingRead}. */
 public final class ReadCoordinator {
+
+    private static final int MAX_HEDGE_BURST = 10;
 
     private final CallContext context;
     private final ReadContext shared;
@@ -35,7 +38,7 @@ public final class ReadCoordinator {
         this.shared = new ReadContext(
                 context,
                 atomics,
-                new HedgedReadLimiter(context.settings().hedgeShare()),
+                new RetryBudget(context.settings().hedgeShare(), 1, MAX_HEDGE_BURST),
                 new ReadRepair.Registry(timeoutNanos),
                 timeoutNanos);
         this.memoryReads = new MemoryReads(shared, replica);

@@ -18,6 +18,9 @@ import io.murmur.client.RequestTimeoutException;
 import io.murmur.model.Clock;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.stats.DecayingHistogram;
+import io.murmur.model.stats.LogBuckets;
+import io.murmur.model.stats.RetryBudget;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientRequest;
@@ -69,6 +72,14 @@ public final class Router implements Link.Listener {
      */
     private static final int ATTEMPT_TIME_DIVISOR = 3;
 
+    /** A request is also sent to another node after this multiple of the 99th percentile latency. */
+    private static final int LATE_FACTOR = 4;
+
+    private static final int LATENCY_BUCKETS = 32;
+    private static final int LATENCY_WINDOW = 4096;
+    private static final double RETRIES_PER_REQUEST = 0.1;
+    private static final int MAX_RETRY_BURST = 200;
+
     /** A write that is superseded more often backs off. */
     private static final int MAX_IMMEDIATE_RESTAMPS = 16;
 
@@ -79,9 +90,9 @@ public final class Router implements Link.Listener {
     private final Clock clock;
     private final int maxInFlight;
     private final long minAttemptTimeoutNanos;
-    private final RetryBudget retryBudget = new RetryBudget();
+    private final RetryBudget retryBudget = new RetryBudget(RETRIES_PER_REQUEST, MAX_RETRY_BURST, MAX_RETRY_BURST);
     private final VersionGenerator versions;
-    private final ReplyLatencies latencies = new ReplyLatencies();
+    private final DecayingHistogram latencies = new DecayingHistogram(new LogBuckets(0), LATENCY_BUCKETS);
     private final RingRefresh refresh = new RingRefresh();
     private final Links links;
     private final List<String> seeds;
@@ -314,7 +325,7 @@ public final class Router implements Link.Listener {
         long share = leftNanos / ATTEMPT_TIME_DIVISOR;
         long baseTimeoutNanos = call.hasLongAttempts()
                 ? share
-                : Math.min(share, latencies.lateAfterNanos() << Math.min(call.attempts(), 8));
+                : Math.min(share, (LATE_FACTOR * latencies.p99Nanos()) << Math.min(call.attempts(), 8));
         return Math.min(leftNanos, Math.max(baseTimeoutNanos, minAttemptTimeoutNanos << Math.min(call.attempts(), 8)));
     }
 
@@ -355,6 +366,7 @@ public final class Router implements Link.Listener {
         }
         if (call.id() % SAMPLE_ONE_IN == 0 && !call.has(SHARE_COORDINATOR) && !isLongPoll(reply)) {
             latencies.record(call.nanosSinceSent(clock.monotonicNanos()));
+            latencies.decay(LATENCY_WINDOW);
         }
         ClientReply combined = call.onReply(reply);
         if (call.canRestamp()) {
@@ -452,7 +464,7 @@ public final class Router implements Link.Listener {
      */
     private boolean mayRetry(PendingCall call, long afterNanos, boolean isFree) {
         boolean isAllowed =
-                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.tryAcquire());
+                !closed && call.nanosLeft(clock.monotonicNanos()) > afterNanos && (isFree || retryBudget.tryAcquire(1));
         if (isAllowed) {
             retries.incrementAndGet();
         }

@@ -1,5 +1,6 @@
 package io.murmur.storage.runtime;
 
+import io.murmur.model.stats.DurationHistogram;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -28,9 +29,9 @@ public final class StoreCounters {
         counts[counter.ordinal()].add(amount);
     }
 
-    /** Returns the durations of the commit log's fsyncs. */
-    public DurationHistogram logSyncs() {
-        return logSyncs;
+    /** Returns a copy of the durations of the commit log's fsyncs. */
+    public synchronized DurationHistogram logSyncs() {
+        return new DurationHistogram().add(logSyncs);
     }
 
     /** Returns the current number of commit log segments. */
@@ -58,7 +59,7 @@ public final class StoreCounters {
         add(StoreCounter.LOG_BYTES, bytes);
     }
 
-    public void recordLogSync(long nanos) {
+    public synchronized void recordLogSync(long nanos) {
         logSyncs.record(nanos);
     }
 

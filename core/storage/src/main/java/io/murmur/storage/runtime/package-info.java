@@ -5,7 +5,7 @@
  * <ul>
  *   <li>{@code StoreThreads} holds the executors, and {@code BackgroundJobs} counts the jobs that closing must wait
  *       for.
- *   <li>{@code StoreCounters} and {@code DurationHistogram} hold the metrics.
+ *   <li>{@code StoreCounters} holds the metrics.
  * </ul>
  */
 @NullMarked

@@ -21,6 +21,7 @@ import io.murmur.model.Counters;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.stats.DurationHistogram;
 import io.murmur.node.config.Release;
 import io.murmur.node.control.Availability;
 import io.murmur.node.control.Health;
@@ -31,7 +32,6 @@ import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.server.RespServer;
 import io.murmur.security.Security;
-import io.murmur.storage.runtime.DurationHistogram;
 import io.murmur.storage.runtime.StoreCounter;
 import io.murmur.storage.runtime.StoreCounters;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -289,7 +289,7 @@ final class Metrics implements HttpEndpointGroup {
         all.histograms()
                 .forEach((operation, histogram) -> durations.add(Scrape.durations(
                         Labels.of("operation", operation.name().toLowerCase(Locale.ROOT)),
-                        Latencies.boundsMicros(),
+                        DurationHistogram.boundsMicros(),
                         histogram.buckets(),
                         histogram.sumNanos())));
         scrape.histogram(

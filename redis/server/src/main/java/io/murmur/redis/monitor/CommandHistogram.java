@@ -1,5 +1,6 @@
 package io.murmur.redis.monitor;
 
+import io.murmur.model.stats.LogBuckets;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,26 +19,21 @@ public final class CommandHistogram {
     private static final int FIRST_POWER = 10;
 
     private static final int LAST_POWER = 35;
-    private static final int SUB_BUCKET_BITS = 3;
-    private static final int SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
+    private static final LogBuckets SCALE = new LogBuckets(3);
+    private static final int FIRST_INDEX = SCALE.indexOf((1L << FIRST_POWER) - 1);
+    private static final int SUB_BUCKETS = 1 << SCALE.bits();
     private static final int BUCKETS = 1 + (LAST_POWER - FIRST_POWER) * SUB_BUCKETS;
 
     /** The buckets are allocated lazily, because most commands are never used. */
     private volatile LongAdder[] buckets = {};
 
     private static int bucket(long nanos) {
-        if (nanos <= 1 << FIRST_POWER) {
-            return 0;
-        }
-        int power = 63 - Long.numberOfLeadingZeros(nanos - 1);
-        int part = (int) ((nanos - 1) >>> (power - SUB_BUCKET_BITS)) & (SUB_BUCKETS - 1);
-        return Math.min(BUCKETS - 1, 1 + (power - FIRST_POWER) * SUB_BUCKETS + part);
+        // Unlike those of SCALE, these buckets include their upper bound.
+        return Math.clamp((long) SCALE.indexOf(nanos - 1) - FIRST_INDEX, 0, BUCKETS - 1);
     }
 
     private static long upperNanos(int bucket) {
-        int power = FIRST_POWER + (bucket - 1) / SUB_BUCKETS;
-        int parts = SUB_BUCKETS + (bucket - 1) % SUB_BUCKETS + 1;
-        return bucket == 0 ? 1 << FIRST_POWER : (long) parts << (power - SUB_BUCKET_BITS);
+        return SCALE.upperBound(FIRST_INDEX + bucket);
     }
 
     /** Records {@code calls} executions that took {@code nanos} each. */

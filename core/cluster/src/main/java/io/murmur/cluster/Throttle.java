@@ -1,14 +1,14 @@
-package io.murmur.antientropy;
+package io.murmur.cluster;
 
 import java.time.Duration;
 
 /**
- * Limits a shard's anti-entropy traffic in bytes per second. A request reserves its estimated size, which is corrected
+ * Limits traffic in bytes per second. A request reserves its estimated size, which is corrected
  * when the reply arrives. Idle time earns no burst credit. Not thread-safe.
  */
-final class Throttle {
+public final class Throttle {
 
-    private final long bytesPerSecond;
+    private long bytesPerSecond;
     private long freeAtNanos;
 
     /**
@@ -17,7 +17,7 @@ final class Throttle {
      * @param bytesPerSecond the rate limit, at least 1
      * @param nowNanos the current time, from the same monotonic clock as in later calls
      */
-    Throttle(long bytesPerSecond, long nowNanos) {
+    public Throttle(long bytesPerSecond, long nowNanos) {
         if (bytesPerSecond < 1) {
             throw new IllegalArgumentException("bytes per second must be at least 1: " + bytesPerSecond);
         }
@@ -26,21 +26,26 @@ final class Throttle {
     }
 
     /** Reserves {@code bytes}, and returns how long to wait before sending the request. */
-    Duration reserve(long bytes, long nowNanos) {
+    public Duration reserve(long bytes, long nowNanos) {
         if (freeAtNanos - nowNanos < 0) {
             freeAtNanos = nowNanos;
         }
         Duration wait = Duration.ofNanos(freeAtNanos - nowNanos);
-        add(bytes);
+        correct(bytes);
         return wait;
     }
 
     /** Corrects a reservation by {@code bytes}, the actual size minus the reserved size. */
-    void correct(long bytes) {
-        add(bytes);
+    public void correct(long bytes) {
+        freeAtNanos += Math.round(bytes * 1e9 / bytesPerSecond);
     }
 
-    private void add(long bytes) {
-        freeAtNanos += Math.round(bytes * 1e9 / bytesPerSecond);
+    public long bytesPerSecond() {
+        return bytesPerSecond;
+    }
+
+    /** Sets the rate of later reservations, at least 1. */
+    public void setBytesPerSecond(long rate) {
+        bytesPerSecond = rate;
     }
 }

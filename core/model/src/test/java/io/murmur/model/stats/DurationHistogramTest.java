@@ -1,4 +1,4 @@
-package io.murmur.storage.runtime;
+package io.murmur.model.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
