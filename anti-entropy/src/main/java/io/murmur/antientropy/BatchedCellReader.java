@@ -4,6 +4,8 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.WireBytes;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;

@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;

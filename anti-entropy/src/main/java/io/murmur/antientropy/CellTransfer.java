@@ -3,6 +3,8 @@ package io.murmur.antientropy;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
 import java.util.Collections;

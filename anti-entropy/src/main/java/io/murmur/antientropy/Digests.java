@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Digest;
 
 /**

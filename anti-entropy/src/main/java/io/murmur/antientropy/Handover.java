@@ -4,6 +4,8 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;

@@ -4,6 +4,8 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;

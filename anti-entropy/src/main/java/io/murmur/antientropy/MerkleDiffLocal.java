@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Ring;

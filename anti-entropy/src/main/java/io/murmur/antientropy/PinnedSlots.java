@@ -4,6 +4,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.atomic.PinnedCells;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;

@@ -3,6 +3,7 @@ package io.murmur.antientropy;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;

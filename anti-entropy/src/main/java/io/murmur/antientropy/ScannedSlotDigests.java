@@ -1,7 +1,9 @@
 package io.murmur.antientropy;
 
 import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Invariants;
+import io.murmur.protocol.ClientReply.Result;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -4,6 +4,7 @@ import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;

@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.cluster.Backoff;
 import io.murmur.cluster.Throttle;
+import io.murmur.cluster.scan.SteppedScan;
 
 /**
  * The components shared by all repairs and catch-ups of a shard.

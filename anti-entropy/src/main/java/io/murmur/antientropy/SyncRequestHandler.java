@@ -8,6 +8,8 @@ import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Digest;
 import io.murmur.model.Glob;
 import io.murmur.model.Key;

@@ -5,6 +5,7 @@ import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Throttle;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -51,12 +53,16 @@ public final class SyncShard {
         Backoff backoff = new Backoff(settings.minBackoff(), settings.maxBackoff(), environment.random());
         ReplicationFactors replicas =
                 new ReplicationFactors(() -> factorsInRing(settings.replicas().get()));
-        SteppedScan damageTolerantScan = new SteppedScan(environment.replica()::scan, environment.timers());
-        SteppedScan intactScan = new SteppedScan(environment.storage()::scan, environment.timers());
+        Executor pause = step -> environment.timers().after(Duration.ZERO, step);
+        SteppedScan damageTolerantScan = new SteppedScan(environment.replica()::scan, pause);
+        SteppedScan intactScan = new SteppedScan(environment.storage()::scan, pause);
         this.cachedDigests = new CachedSlotDigests(intactScan, replicas);
         CacheScan cacheScan = new CacheScan(intactScan, environment.storage()::scanCache, environment.clock());
-        SteppedScan countingScan =
-                new SteppedScan(environment.storage()::scan, environment.timers(), LiveKeyCounts.STEP_SCALE);
+        SteppedScan countingScan = new SteppedScan(
+                environment.storage()::scan,
+                pause,
+                LiveKeyCounts.STEP_SCALE * SteppedScan.MAX_ENTRIES,
+                LiveKeyCounts.STEP_SCALE * SteppedScan.STEP_BYTES);
         CacheScan fastScan = new CacheScan(countingScan, environment.storage()::scanCache, environment.clock());
         this.keyCounts = new LiveKeyCounts(fastScan);
         this.pinnedSlots = new PinnedSlots(fastScan);

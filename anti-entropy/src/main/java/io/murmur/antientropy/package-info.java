@@ -17,7 +17,7 @@
  *   <li>{@link SlotDigestProvider} provides slot digests. {@link CachedSlotDigests} caches them in a
  *       {@link MerkleTree}, and {@link ScannedSlotDigests} recomputes them.
  *   <li>{@link MerkleLeaves}, {@link LeafSums}, {@link Digests} and {@link EntryHash} compute the hashes.
- *   <li>{@link SteppedScan} and {@link BatchedCellReader} read storage in small batches.
+ *   <li>{@link io.murmur.cluster.scan.SteppedScan} and {@link BatchedCellReader} read storage in small batches.
  *   <li>{@link BoundedPage} limits the message size.
  * </ul>
  */

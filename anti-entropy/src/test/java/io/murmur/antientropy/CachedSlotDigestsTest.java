@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
@@ -36,12 +37,8 @@ class CachedSlotDigestsTest {
     private Random random = new Random(1);
     private int maxEntries = 3;
     private int scans;
-    private final CachedSlotDigests cachedDigests = new CachedSlotDigests(
-            new SteppedScan(this::scan, (delay, task) -> {
-                pendingTasks.add(task);
-                return () -> {};
-            }),
-            replicas);
+    private final CachedSlotDigests cachedDigests =
+            new CachedSlotDigests(new SteppedScan(this::scan, pendingTasks::add), replicas);
 
     private void scan(int first, int last, @Nullable Key after, int limit, Consumer<Storage.ScanOutcome> callback) {
         scans++;

@@ -6,6 +6,7 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
@@ -36,10 +37,7 @@ class LiveKeyCountsTest {
     private final TreeMap<Key, Cell> cells = new TreeMap<>();
     private final List<Runnable> tasks = new ArrayList<>();
     private final Random random = new Random(1);
-    private final SteppedScan steps = new SteppedScan(this::scan, (delay, task) -> {
-        tasks.add(task);
-        return () -> {};
-    });
+    private final SteppedScan steps = new SteppedScan(this::scan, tasks::add);
     private final LiveKeyCounts counts = new LiveKeyCounts(new CacheScan(
             steps,
             (cache, slots, after, limit, callback) -> scan(slots.first(), slots.last(), after, limit, callback),

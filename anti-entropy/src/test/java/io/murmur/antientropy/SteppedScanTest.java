@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
@@ -10,7 +11,6 @@ import io.murmur.model.SystemCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SteppedScanTest {
@@ -38,9 +38,7 @@ class SteppedScanTest {
     private List<Key> scanFor(String cache) {
         List<Key> visited = new ArrayList<>();
         List<SteppedScan.Result> results = new ArrayList<>();
-        SteppedScan scan = new SteppedScan(
-                sync.storage(Rings.A)::scan,
-                Objects.requireNonNull(sync.environment.get(Rings.A)).timers());
+        SteppedScan scan = new SteppedScan(sync.storage(Rings.A)::scan, Runnable::run);
         scan.runFor(
                 cache,
                 KeyKind.ENTRY,

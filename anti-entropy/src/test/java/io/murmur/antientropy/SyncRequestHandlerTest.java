@@ -11,9 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Digest;

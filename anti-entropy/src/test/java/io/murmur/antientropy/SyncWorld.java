@@ -9,6 +9,7 @@ import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;

@@ -143,7 +143,12 @@ public interface Storage {
     /** The result of a scan. */
     sealed interface ScanOutcome {
         /** One page of entries in key order. {@code more} is true if further entries may follow. */
-        record CellPage(List<KeyedCell> entries, boolean more) implements ScanOutcome {}
+        record CellPage(List<KeyedCell> entries, boolean more) implements ScanOutcome {
+            /** Returns the key after which the scan continues, or null if it is complete. */
+            public @Nullable Key continueAfter() {
+                return more && !entries.isEmpty() ? entries.getLast().key() : null;
+            }
+        }
 
         record Refused(StorageFault fault, String detail) implements ScanOutcome {}
     }

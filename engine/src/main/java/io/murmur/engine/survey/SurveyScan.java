@@ -2,11 +2,11 @@ package io.murmur.engine.survey;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.RangeTombstone;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads some partitions once, in small steps with pauses. Counts their entries, and passes queues and locks to the
@@ -35,6 +34,7 @@ final class SurveyScan {
     private final SurveyAssignment assignment;
     private final List<Integer> partitions;
     private final QueueMonitor monitor;
+    private final SteppedScan steps;
     private final long changesAtStart;
     private final long startNanos;
     private final SpaceTally tally = new SpaceTally();
@@ -45,8 +45,11 @@ final class SurveyScan {
 
     private final List<String> missedCaches = new ArrayList<>();
 
+    /** The queues and locks that the current step has found. */
+    private final List<Storage.KeyedCell> watched = new ArrayList<>();
+
     private SurveyPace pace;
-    private int stepEntries = 8;
+    private long stepStartNanos;
     private long nextExpiryMillis = Cell.NEVER;
     private long busyNanos;
     private long endNanos;
@@ -65,11 +68,18 @@ final class SurveyScan {
         this.pace = pace;
         this.changesAtStart = monitor.changeCount();
         this.startNanos = now();
+        SteppedScan.Cells cells = environment.storage()::scan;
+        this.steps = new SteppedScan(
+                cells.retrying(Storage.StorageFault.OVERLOADED::equals, read -> startStep(OVERLOAD_PAUSE, read)),
+                next -> endStep(() -> pause(next)),
+                MAX_STEP_ENTRIES,
+                STEP_BYTES);
     }
 
     void start() {
         environment.loop().timers().after(MAX_WAIT, () -> awaited.complete(null));
-        step(0, null);
+        stepStartNanos = now();
+        scanPartition(0);
     }
 
     /** Ends the scan before its next step. */
@@ -116,27 +126,15 @@ final class SurveyScan {
         return tally.scannedPartitions() == partitions.size() ? partitions : List.of();
     }
 
-    private void step(int index, @Nullable Key after) {
-        if (!isRunning) {
-            return;
-        }
+    private void scanPartition(int index) {
         int partition = partitions.get(index);
-        if (after == null) {
-            selectCaches(partition);
-        }
-        long stepStartNanos = now();
+        selectCaches(partition);
         Ring ring = assignment.ring();
-        environment.storage().scan(ring.firstSlot(partition), ring.lastSlot(partition), after, stepEntries, outcome -> {
-            if (outcome instanceof Storage.ScanOutcome.CellPage page) {
-                onPage(index, page, stepStartNanos);
-            } else if (outcome instanceof Storage.ScanOutcome.Refused refused
-                    && refused.fault() == Storage.StorageFault.OVERLOADED) {
-                environment.loop().timers().after(OVERLOAD_PAUSE, () -> step(index, after));
-            } else {
-                // The result shows that the partition is missing, and the next scan tries again.
-                continueAt(index + 1, null, stepStartNanos);
-            }
-        });
+        steps.runForUserCaches(
+                ring.firstSlot(partition),
+                ring.lastSlot(partition),
+                this::visit,
+                result -> endStep(() -> endPartition(index, result)));
     }
 
     private void selectCaches(int partition) {
@@ -147,42 +145,52 @@ final class SurveyScan {
         }
     }
 
-    private void onPage(int index, Storage.ScanOutcome.CellPage page, long stepStartNanos) {
+    private boolean visit(Storage.KeyedCell entry) {
         long nowMillis = environment.clock().wallMillis();
-        List<Storage.KeyedCell> watched = new ArrayList<>();
-        int largestBytes = 1;
-        for (Storage.KeyedCell entry : page.entries()) {
-            Key key = entry.key();
-            largestBytes = Math.max(largestBytes, entry.cell().weightBytes());
-            Cell.Live value = TransactionLock.visibleBefore(entry.cell(), nowMillis);
-            if (value != null && key.isEntry() && storedCaches.contains(key.cache())) {
-                tally.add(key, value, nowMillis);
-                nextExpiryMillis = Math.min(nextExpiryMillis, value.expiresAtMillis());
-            }
-            if (value != null && WatchedKind.of(key, value) != null) {
-                watched.add(new Storage.KeyedCell(key, value));
-            }
+        Key key = entry.key();
+        Cell.Live value = TransactionLock.visibleBefore(entry.cell(), nowMillis);
+        if (value != null && key.isEntry() && storedCaches.contains(key.cache())) {
+            tally.add(key, value, nowMillis);
+            nextExpiryMillis = Math.min(nextExpiryMillis, value.expiresAtMillis());
         }
-        stepEntries = Math.clamp(STEP_BYTES / largestBytes, 1, Math.min(4 * stepEntries, MAX_STEP_ENTRIES));
-        Key last = page.more() && !page.entries().isEmpty()
-                ? RangeTombstone.skipSystemCache(page.entries().getLast().key())
-                : null;
-        monitor.addScanned(watched, () -> {
-            if (last == null) {
-                tally.endPartition(missedCaches);
-            }
-            continueAt(last == null ? index + 1 : index, last, stepStartNanos);
+        if (value != null && WatchedKind.of(key, value) != null) {
+            watched.add(new Storage.KeyedCell(key, value));
+        }
+        return true;
+    }
+
+    private void endStep(Runnable callback) {
+        List<Storage.KeyedCell> found = List.copyOf(watched);
+        watched.clear();
+        monitor.addScanned(found, () -> {
+            busyNanos += now() - stepStartNanos;
+            callback.run();
         });
     }
 
-    private void continueAt(int index, @Nullable Key after, long stepStartNanos) {
-        long stepNanos = now() - stepStartNanos;
-        busyNanos += stepNanos;
-        if (index == partitions.size()) {
+    private void endPartition(int index, SteppedScan.Result result) {
+        // After a failure, the result shows that the partition is missing, and the next scan tries again.
+        if (result instanceof SteppedScan.Result.Completed) {
+            tally.endPartition(missedCaches);
+        }
+        if (index + 1 == partitions.size()) {
             stop();
         } else {
-            environment.loop().timers().after(pace.pause(stepNanos, busyNanos), () -> step(index, after));
+            pause(() -> scanPartition(index + 1));
         }
+    }
+
+    private void pause(Runnable nextStep) {
+        startStep(pace.pause(now() - stepStartNanos, busyNanos), nextStep);
+    }
+
+    private void startStep(Duration delay, Runnable step) {
+        environment.loop().timers().after(delay, () -> {
+            if (isRunning) {
+                stepStartNanos = now();
+                step.run();
+            }
+        });
     }
 
     private long now() {

@@ -5,16 +5,15 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.ReplicaInspector;
-import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
@@ -32,13 +31,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Passes the Redis server's reads and writes to the engine. */
 public final class DataAdapter implements DataBackend {
 
     /** Keys that a scan of local storage examines in one event-loop iteration. */
-    private static final int SCAN_PAGE = 1000;
+    private static final int SCAN_STEP_ENTRIES = 1000;
+
+    private static final int SCAN_STEP_BYTES = 1 << 20;
 
     private final Engine engine;
     private final Clock clock;
@@ -141,61 +141,22 @@ public final class DataAdapter implements DataBackend {
 
     @Override
     public CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor) {
-        SlotScan scan = new SlotScan(cache, slot, visitor);
-        scan.start();
-        return scan.done;
-    }
-
-    /** A scan of one slot in this node's storage, one page at a time. */
-    private final class SlotScan {
-
-        private final String cache;
-        private final int slot;
-        private final Predicate<byte[]> visitor;
-        private final EngineShard shard;
-        private final CompletableFuture<Boolean> done = new CompletableFuture<>();
-
-        SlotScan(String cache, int slot, Predicate<byte[]> visitor) {
-            this.cache = cache;
-            this.slot = slot;
-            this.visitor = visitor;
-            this.shard = engine.shards().get(shardOfSlot.applyAsInt(slot));
-        }
-
-        /** Waits for pending writes first, because the other replicas may have acknowledged them already. */
-        void start() {
-            shard.loop()
-                    .execute(() -> engine.store().shard(shard.index()).afterPendingWrites(() -> continueAfter(null)));
-        }
-
-        private void continueAfter(@Nullable Key after) {
-            shard.loop()
-                    .execute(() -> engine.store().shard(shard.index()).scan(slot, slot, after, SCAN_PAGE, outcome -> {
-                        switch (outcome) {
-                            case Storage.ScanOutcome.CellPage page -> visit(page);
-                            case Storage.ScanOutcome.Refused refused ->
-                                done.completeExceptionally(new IllegalStateException(refused.detail()));
-                        }
-                    }));
-        }
-
-        private void visit(Storage.ScanOutcome.CellPage page) {
-            long now = clock.wallMillis();
-            for (Storage.KeyedCell entry : page.entries()) {
-                TransactionLock lock = TransactionLock.of(entry.cell());
-                if (entry.key().isEntryOf(cache)
-                        && Cell.visible(lock == null ? entry.cell() : lock.previous(), now) != null
-                        && !visitor.test(entry.key().bytes())) {
-                    done.complete(false);
-                    return;
-                }
-            }
-            if (page.more() && !page.entries().isEmpty()) {
-                continueAfter(
-                        RangeTombstone.skipSystemCache(page.entries().getLast().key()));
+        EngineShard shard = engine.shards().get(shardOfSlot.applyAsInt(slot));
+        Storage storage = engine.store().shard(shard.index());
+        SteppedScan steps = new SteppedScan(storage::scan, shard.loop(), SCAN_STEP_ENTRIES, SCAN_STEP_BYTES);
+        Predicate<Storage.KeyedCell> visit = entry -> !entry.key().isEntryOf(cache)
+                || TransactionLock.visibleBefore(entry.cell(), clock.wallMillis()) == null
+                || visitor.test(entry.key().bytes());
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Runnable scan = () -> steps.runForUserCaches(slot, slot, visit, result -> {
+            if (result instanceof SteppedScan.Result.Refused refused) {
+                done.completeExceptionally(new IllegalStateException(refused.detail()));
             } else {
-                done.complete(true);
+                done.complete(result instanceof SteppedScan.Result.Completed);
             }
-        }
+        });
+        // Wait for pending writes, because the other replicas may have acknowledged them already.
+        shard.loop().execute(() -> storage.afterPendingWrites(scan));
+        return done;
     }
 }

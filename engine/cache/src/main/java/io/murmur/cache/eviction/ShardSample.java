@@ -1,11 +1,11 @@
 package io.murmur.cache.eviction;
 
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
 import java.util.ArrayList;
@@ -32,8 +32,6 @@ public final class ShardSample {
     /** Target size of a scan page, estimated from the previous page. Single values may be megabytes. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    private static final int FIRST_PAGE_SIZE = 4;
-
     /**
      * Sampling also stops after this many bytes, or after a multiple of the target cell count if most cells belong to
      * other caches.
@@ -48,9 +46,8 @@ public final class ShardSample {
     /** The sample is thinned once it exceeds this multiple of the target cell count. */
     private static final int MAX_RETAINED_FACTOR = 8;
 
-    private final Storage storage;
+    private final SteppedScan steps;
     private final Clock clock;
-    private final Executor loop;
     private final IntPredicate owned;
     private final Predicate<String> wanted;
     private final Predicate<Cell.Live> isPinned;
@@ -62,8 +59,10 @@ public final class ShardSample {
     private final Map<String, Integer> evictionTombstones = new HashMap<>();
     private final List<Value> largeRoots = new ArrayList<>();
     private boolean hasWrapped;
-    private @Nullable Key last;
-    private int limit = FIRST_PAGE_SIZE;
+
+    /** The slot of the most recent cell, or -1 before the first cell of a range. */
+    private int currentSlot;
+
     private long matchingCells;
     private long scannedCells;
     private long bytes;
@@ -144,9 +143,8 @@ public final class ShardSample {
             Extent extent,
             Consumer<@Nullable Result> callback) {
         this.isPinned = isPinned;
-        this.storage = storage;
+        this.steps = new SteppedScan(storage::scan, loop, MAX_PAGE_SIZE, PAGE_BYTES);
         this.clock = clock;
-        this.loop = loop;
         this.owned = owned;
         this.wanted = wanted;
         this.firstSlot = extent.firstSlot();
@@ -183,63 +181,54 @@ public final class ShardSample {
                         isPinned,
                         extent,
                         callback)
-                .step();
+                .scan(extent.firstSlot(), Slots.COUNT - 1);
     }
 
-    private void step() {
-        storage.scan(hasWrapped ? 0 : firstSlot, hasWrapped ? firstSlot - 1 : Slots.COUNT - 1, last, limit, outcome -> {
-            switch (outcome) {
-                case Storage.ScanOutcome.CellPage page -> take(page);
+    private void scan(int first, int last) {
+        currentSlot = -1;
+        steps.runForUserCaches(first, last, this::visit, result -> {
+            if (result instanceof SteppedScan.Result.Refused) {
                 // The storage reports damage itself.
-                case Storage.ScanOutcome.Refused ignored -> callback.accept(null);
+                callback.accept(null);
+            } else if (result instanceof SteppedScan.Result.Stopped) {
+                end(scale(currentSlot));
+            } else if (first == 0) {
+                end(1);
+            } else {
+                hasWrapped = true;
+                scan(0, first - 1);
             }
         });
     }
 
-    private void take(Storage.ScanOutcome.CellPage page) {
-        long now = clock.wallMillis();
-        int largest = 1;
-        for (Storage.KeyedCell entry : page.entries()) {
-            int slot = entry.key().slot();
-            boolean isNextSlot = last != null && last.slot() != slot;
-            if ((isNextSlot && isEnough()) || scannedCells > maxCells) {
-                end(scale(slot));
-                return;
-            }
-            last = RangeTombstone.skipSystemCache(entry.key());
-            scannedCells++;
-            bytes += entry.cell().weightBytes();
-            inSlot = isNextSlot ? 1 : inSlot + 1;
-            if (inSlot <= MAX_COUNTED_PER_SLOT) {
-                effort += Math.max(1, (double) entry.cell().weightBytes() * targetCells / MAX_BYTES);
-            }
-            boolean isWanted = wanted.test(entry.key().cache());
-            if (Cell.isEvictionTombstone(entry.cell())) {
-                evictionTombstones.merge(entry.key().cache(), 1, Integer::sum);
-            } else if (isWanted) {
-                matchingCells++;
-            }
-            Cell.Live live = Cell.visible(entry.cell(), now);
-            largest = Math.max(largest, live == null ? 0 : live.value().length());
-            if (live != null && isWanted && owned.test(slot)) {
-                Value value = Value.of(entry.key(), live, isPinned);
-                add(value);
-                if (value.bytes() >= LargeRoots.MIN_BYTES && live.value().isPaged()) {
-                    largeRoots.add(value);
-                }
+    /** Samples a cell, or returns false if the sample is large enough without it. */
+    private boolean visit(Storage.KeyedCell entry) {
+        boolean isNextSlot = currentSlot >= 0 && currentSlot != entry.key().slot();
+        currentSlot = entry.key().slot();
+        if ((isNextSlot && isEnough()) || scannedCells > maxCells) {
+            return false;
+        }
+        scannedCells++;
+        bytes += entry.cell().weightBytes();
+        inSlot = isNextSlot ? 1 : inSlot + 1;
+        if (inSlot <= MAX_COUNTED_PER_SLOT) {
+            effort += Math.max(1, (double) entry.cell().weightBytes() * targetCells / MAX_BYTES);
+        }
+        boolean isWanted = wanted.test(entry.key().cache());
+        if (Cell.isEvictionTombstone(entry.cell())) {
+            evictionTombstones.merge(entry.key().cache(), 1, Integer::sum);
+        } else if (isWanted) {
+            matchingCells++;
+        }
+        Cell.Live live = Cell.visible(entry.cell(), clock.wallMillis());
+        if (live != null && isWanted && owned.test(currentSlot)) {
+            Value value = Value.of(entry.key(), live, isPinned);
+            add(value);
+            if (value.bytes() >= LargeRoots.MIN_BYTES && live.value().isPaged()) {
+                largeRoots.add(value);
             }
         }
-        boolean hasMore = page.more() && !page.entries().isEmpty();
-        if (!hasMore && (hasWrapped || firstSlot == 0)) {
-            end(1);
-            return;
-        }
-        if (!hasMore) {
-            hasWrapped = true;
-            last = null;
-        }
-        limit = Math.clamp(PAGE_BYTES / largest, 1, MAX_PAGE_SIZE);
-        loop.execute(this::step);
+        return true;
     }
 
     private void add(Value value) {

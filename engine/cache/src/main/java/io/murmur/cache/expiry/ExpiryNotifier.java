@@ -3,12 +3,12 @@ package io.murmur.cache.expiry;
 import io.murmur.cache.feed.ChangeReporter;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
-import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
@@ -57,9 +57,6 @@ public final class ExpiryNotifier implements CellObserver {
 
     private static final int MAX_READS_IN_FLIGHT = 256;
 
-    /** Cells per scan page. */
-    private static final int PAGE_SIZE = 256;
-
     /** Pause after each scan page, as a multiple of the time that the page took. */
     private static final int PAUSE_FACTOR = 20;
 
@@ -79,6 +76,7 @@ public final class ExpiryNotifier implements CellObserver {
     private int generation;
 
     private int readsInFlight;
+    private long pageStartNanos;
 
     /** All expiries up to this time have been scheduled. */
     private long scheduledUntilMillis;
@@ -185,7 +183,13 @@ public final class ExpiryNotifier implements CellObserver {
     /** Scans the shard page by page, and schedules a check for each value that expires within {@link #HORIZON}. */
     private void scan() {
         long nowMillis = environment.clock().wallMillis();
-        page(null, nowMillis, () -> {
+        SteppedScan.Cells cells = (first, last, after, limit, callback) -> {
+            pageStartNanos = environment.clock().monotonicNanos();
+            environment.storage().scan(first, last, after, limit, callback);
+        };
+        SteppedScan steps =
+                new SteppedScan(cells.retrying(fault -> true, read -> runLater(RETRY_DELAY, read)), this::pause);
+        steps.runForUserCaches(0, Slots.COUNT - 1, entry -> visit(entry, nowMillis), result -> {
             scheduledUntilMillis = nowMillis + HORIZON.toMillis();
             runLater(HORIZON.dividedBy(2), this::rescan);
         });
@@ -200,31 +204,16 @@ public final class ExpiryNotifier implements CellObserver {
         }
     }
 
-    private void page(@Nullable Key after, long scanMillis, Runnable callback) {
-        long startNanos = environment.clock().monotonicNanos();
-        environment.storage().scan(0, Slots.COUNT - 1, after, PAGE_SIZE, outcome -> {
-            if (!(outcome instanceof Storage.ScanOutcome.CellPage page)) {
-                runLater(RETRY_DELAY, () -> page(after, scanMillis, callback));
-                return;
-            }
-            if (page.entries().isEmpty()) {
-                callback.run();
-                return;
-            }
-            for (Storage.KeyedCell entry : page.entries()) {
-                if (entry.cell() instanceof Cell.Live live
-                        && entry.key().isEntry()
-                        && watchedCaches.contains(entry.key().cache())
-                        && live.expiresAtMillis() > scheduledUntilMillis
-                        && !checksByKey.containsKey(entry.key())) {
-                    schedule(entry.key(), live, scheduledUntilMillis, scanMillis);
-                }
-            }
-            Key last = RangeTombstone.skipSystemCache(page.entries().getLast().key());
-            runLater(
-                    Duration.ofNanos(PAUSE_FACTOR * (environment.clock().monotonicNanos() - startNanos)),
-                    () -> page(last, scanMillis, callback));
-        });
+    private boolean visit(Storage.KeyedCell entry, long scanMillis) {
+        Key key = entry.key();
+        if (key.isEntry() && watchedCaches.contains(key.cache()) && !checksByKey.containsKey(key)) {
+            schedule(key, entry.cell(), scheduledUntilMillis, scanMillis);
+        }
+        return true;
+    }
+
+    private void pause(Runnable nextStep) {
+        runLater(Duration.ofNanos(PAUSE_FACTOR * (environment.clock().monotonicNanos() - pageStartNanos)), nextStep);
     }
 
     private void runLater(Duration delay, Runnable task) {

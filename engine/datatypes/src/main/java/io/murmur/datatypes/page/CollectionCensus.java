@@ -54,14 +54,13 @@ final class CollectionCensus {
             after = null;
         }
         isRunning = true;
-        int first = ring.firstSlot(partition);
-        storage.scan(first, first + ring.slotsPerPartition() - 1, after, SCAN_LIMIT, outcome -> {
+        storage.scan(ring.firstSlot(partition), ring.lastSlot(partition), after, SCAN_LIMIT, outcome -> {
             isRunning = false;
             if (!(outcome instanceof Storage.ScanOutcome.CellPage page)) {
                 isInPartition = false;
                 add(partition);
             } else if (page.entries().stream().allMatch(this::visit)) {
-                isInPartition = page.more() && !page.entries().isEmpty();
+                isInPartition = page.continueAfter() != null;
                 loop.execute(() -> resume(ring));
             }
         });

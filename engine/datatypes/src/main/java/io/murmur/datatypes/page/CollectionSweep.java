@@ -261,10 +261,8 @@ final class CollectionSweep {
                             entry.cell() instanceof Cell.Live && entry.key().compareTo(end) < 0)
                     .toList();
             CompletableFuture<Void> handled = pages.isEmpty() ? completedFuture(null) : action.apply(pages);
-            Key last = page.more() && !page.entries().isEmpty()
-                    ? page.entries().getLast().key()
-                    : end;
-            return last.compareTo(end) < 0
+            Key last = page.continueAfter();
+            return last != null && last.compareTo(end) < 0
                     ? handled.thenCompose(done -> scanCells(last, end, PageRequests.MAX_BATCH, action))
                     : handled;
         });

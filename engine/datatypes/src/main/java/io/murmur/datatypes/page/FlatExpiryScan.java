@@ -127,10 +127,9 @@ final class FlatExpiryScan {
                 deletions.add(expired.delete(key));
             }
         }
-        if (page.more() && !page.entries().isEmpty()) {
-            position = new Position(
-                    partition,
-                    RangeTombstone.skipSystemCache(page.entries().getLast().key()));
+        Key last = page.continueAfter();
+        if (last != null) {
+            position = new Position(partition, RangeTombstone.skipSystemCache(last));
         }
         PageRequests.inBackground(store, expired.loop())
                 .whenDone(

@@ -1,14 +1,14 @@
-package io.murmur.antientropy;
+package io.murmur.cluster.scan;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
-import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -22,43 +22,61 @@ import org.jspecify.annotations.Nullable;
  * are small, shrinks immediately after an oversized step, and carries over to the next scan. Keys are hashed to slots,
  * so a sudden run of large values is rare.
  */
-final class SteppedScan {
+public final class SteppedScan {
 
-    private static final int MAX_ENTRIES = 256;
-    private static final long STEP_BYTES = 128 << 10;
+    public static final int MAX_ENTRIES = 256;
+    public static final long STEP_BYTES = 128 << 10;
 
     private final Cells cells;
-    private final Timers timers;
+    private final Executor pause;
     private final int maxEntries;
     private final long stepBytes;
     private int stepEntries = 8;
 
-    SteppedScan(Cells cells, Timers timers) {
-        this(cells, timers, 1);
+    /** Creates a scan with steps of the usual size. */
+    public SteppedScan(Cells cells, Executor pause) {
+        this(cells, pause, MAX_ENTRIES, STEP_BYTES);
     }
 
-    /** Creates a scan whose steps may be {@code scale} times as large as usual. */
-    SteppedScan(Cells cells, Timers timers, int scale) {
-        this.maxEntries = scale * MAX_ENTRIES;
-        this.stepBytes = scale * STEP_BYTES;
+    /**
+     * Creates a scan.
+     *
+     * @param pause is called after each step except the last, and runs the next step later on the shard's thread
+     * @param maxEntries the maximum number of entries in a step
+     * @param stepBytes the target size of a step
+     */
+    public SteppedScan(Cells cells, Executor pause, int maxEntries, long stepBytes) {
         this.cells = cells;
-        this.timers = timers;
+        this.pause = pause;
+        this.maxEntries = maxEntries;
+        this.stepBytes = stepBytes;
     }
 
     /** The underlying scan operation; see {@link io.murmur.cluster.Storage#scan}. */
     @FunctionalInterface
-    interface Cells {
+    public interface Cells {
         void scan(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback);
+
+        /** Returns an operation that repeats a read through {@code delay} for as long as it fails temporarily. */
+        default Cells retrying(Predicate<StorageFault> isTemporary, Executor delay) {
+            return (first, last, after, limit, callback) -> scan(first, last, after, limit, outcome -> {
+                if (outcome instanceof ScanOutcome.Refused refused && isTemporary.test(refused.fault())) {
+                    delay.execute(() -> retrying(isTemporary, delay).scan(first, last, after, limit, callback));
+                } else {
+                    callback.accept(outcome);
+                }
+            });
+        }
     }
 
     /** Reads the pages of one scan. */
     @FunctionalInterface
-    interface Pages {
+    public interface Pages {
         void read(@Nullable Key after, int limit, Consumer<ScanOutcome> callback);
     }
 
     /** The result of a scan. */
-    sealed interface Result {
+    public sealed interface Result {
         /** All entries in the range were visited. */
         record Completed() implements Result {}
 
@@ -72,12 +90,12 @@ final class SteppedScan {
     }
 
     /** Returns the number of entries to read in the next step. */
-    int stepEntries() {
+    public int stepEntries() {
         return stepEntries;
     }
 
     /** Adjusts the step size, given the entry count and size of the last step. */
-    void adjustStepSize(int entries, long bytes) {
+    public void adjustStepSize(int entries, long bytes) {
         if (bytes > stepBytes) {
             stepEntries = (int) Math.max(1, stepEntries * stepBytes / bytes);
         } else if (entries >= stepEntries && bytes < stepBytes / 2) {
@@ -93,7 +111,7 @@ final class SteppedScan {
      * @param visitor receives each entry in key order; returns false to stop
      * @param callback called exactly once, unless the process exits first
      */
-    void run(
+    public void run(
             int firstSlot,
             int lastSlot,
             @Nullable Key after,
@@ -103,8 +121,13 @@ final class SteppedScan {
         step(pagesOf(firstSlot, lastSlot), after, UnaryOperator.identity(), isActive, visitor, callback);
     }
 
+    /** Like {@link #run}, but seeks past system caches. The visitor still receives some of their keys. */
+    public void runForUserCaches(int firstSlot, int lastSlot, Predicate<KeyedCell> visitor, Consumer<Result> callback) {
+        step(pagesOf(firstSlot, lastSlot), null, RangeTombstone::skipSystemCache, () -> true, visitor, callback);
+    }
+
     /** Returns the pages of all cells in the slots {@code firstSlot..lastSlot}. */
-    Pages pagesOf(int firstSlot, int lastSlot) {
+    public Pages pagesOf(int firstSlot, int lastSlot) {
         return (after, limit, callback) -> cells.scan(firstSlot, lastSlot, after, limit, callback);
     }
 
@@ -112,7 +135,7 @@ final class SteppedScan {
      * Like {@link #run}, but seeks past system caches other than {@code cache}, and past the keys that precede
      * {@code kind} in each slot. The visitor still receives some keys of other caches and kinds.
      */
-    void runFor(
+    public void runFor(
             String cache,
             KeyKind kind,
             Pages pages,
@@ -158,12 +181,13 @@ final class SteppedScan {
                             return;
                         }
                     }
-                    if (!page.more() || entries.isEmpty()) {
+                    Key last = page.continueAfter();
+                    if (last == null) {
                         callback.accept(new Result.Completed());
                         return;
                     }
-                    Key last = seek.apply(entries.getLast().key());
-                    timers.after(Duration.ZERO, () -> step(pages, last, seek, isActive, visitor, callback));
+
+                    pause.execute(() -> step(pages, seek.apply(last), seek, isActive, visitor, callback));
                 }
             }
         });

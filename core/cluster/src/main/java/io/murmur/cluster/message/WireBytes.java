@@ -1,14 +1,13 @@
-package io.murmur.antientropy;
+package io.murmur.cluster.message;
 
 import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 
 /** Estimates upper bounds for the encoded sizes of keys, cells and replies, in bytes. */
-final class WireBytes {
+public final class WireBytes {
 
     /** Size of a version plus either a checksum or a cell type and lengths. */
     private static final int FINGERPRINT = 28;
@@ -16,25 +15,25 @@ final class WireBytes {
     private static final int EXPIRY_AND_LENGTH = 16;
 
     /** Size of a {@link KeyDigest} with a key of typical length. */
-    static final int PER_KEY_DIGEST = FINGERPRINT + 32;
+    public static final int PER_KEY_DIGEST = FINGERPRINT + 32;
 
-    static final int PER_SLOT_DIGEST = 24;
+    public static final int PER_SLOT_DIGEST = 24;
 
-    static final int PER_ROOT = 14;
+    public static final int PER_ROOT = 14;
 
-    static final int PER_PARTITION = 2;
+    public static final int PER_PARTITION = 2;
 
     private WireBytes() {}
 
-    static long of(Key key) {
+    public static long of(Key key) {
         return 8L + key.cache().length() + key.bytes().length;
     }
 
-    static long of(KeyedCell entry) {
+    public static long of(KeyedCell entry) {
         return of(entry.key(), entry.cell());
     }
 
-    static long of(Key key, Cell cell) {
+    public static long of(Key key, Cell cell) {
         return of(key)
                 + FINGERPRINT
                 + (cell.isRewrite() ? FINGERPRINT : 0)
@@ -44,15 +43,15 @@ final class WireBytes {
                 };
     }
 
-    static long of(KeyDigest key) {
+    public static long of(KeyDigest key) {
         return of(key.key()) + FINGERPRINT;
     }
 
-    static long of(Head head) {
+    public static long of(Head head) {
         return of(head.key()) + FINGERPRINT + EXPIRY_AND_LENGTH;
     }
 
-    static long of(SyncReply reply) {
+    public static long of(SyncReply reply) {
         return switch (reply) {
             case SyncReply.Entries m ->
                 m.entries().stream().mapToLong(WireBytes::of).sum();
