@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.node.http.api.ChangeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -19,11 +19,9 @@ public final class AbortCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        JsonNode response = node.change(AdminHttpClient.JSON.createObjectNode().put("change", "abort"));
+        ChangeStatus.Started response = node.change(AdminHttpClient.changeRequest("abort"));
         PrintWriter out = out();
-        out.printf(
-                "%s; ring epoch %d%n",
-                response.path("what").asText(), response.path("epoch").asLong());
+        out.printf("%s; ring epoch %d%n", response.change().what(), response.epoch());
         out.flush();
         return 0;
     }

@@ -3,10 +3,22 @@ package io.murmur.cli.admin;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.common.LoginOptions;
 import io.murmur.client.MurmurClient;
 import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.redis.RedisLogin;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.CacheStatus;
+import io.murmur.node.http.api.ChangeStatus;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.EffectiveConfig;
+import io.murmur.node.http.api.NodeStatus;
+import io.murmur.node.http.api.RemovalStatus;
+import io.murmur.node.http.api.RepairStatus;
+import io.murmur.node.http.api.RingStatus;
+import io.murmur.node.http.api.SafeToStop;
+import io.murmur.node.http.api.SnapshotFiles;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.transport.TlsFailure;
 import java.io.IOException;
@@ -23,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,7 +99,14 @@ final class AdminHttpClient {
     }
 
     ClusterStatus cluster(String nodeAddress) throws IOException, InterruptedException {
-        return ClusterStatus.of(get(nodeAddress, "/cluster", REQUEST_TIMEOUT));
+        JsonNode json = get(nodeAddress, "/cluster", REQUEST_TIMEOUT);
+        if (!json.has("nodes")) {
+            throw new IOException("unexpected response from /cluster: the field 'nodes' is missing");
+        }
+        ClusterStatus status = ApiJson.read(json, ClusterStatus.class);
+        return status.withNodes(status.nodes().stream()
+                .sorted(Comparator.comparing(NodeStatus::name).thenComparing(NodeStatus::id))
+                .toList());
     }
 
     /** Returns why a node considers it unsafe to be stopped, or null if it is safe. Needs no credentials. */
@@ -106,25 +126,19 @@ final class AdminHttpClient {
      */
     ClusterStatus clusterWithProgress() throws IOException, InterruptedException {
         ClusterStatus status = cluster();
-        List<ClusterStatus.NodeStatus> nodes = new ArrayList<>();
-        for (ClusterStatus.NodeStatus nodeInfo : status.nodes()) {
-            boolean isReceiving =
-                    nodeInfo.done() < nodeInfo.total() && nodeInfo.state().equals("alive");
+        List<NodeStatus> nodes = new ArrayList<>();
+        for (NodeStatus nodeInfo : status.nodes()) {
+            boolean isReceiving = nodeInfo.done() < nodeInfo.total() && nodeInfo.isAlive();
             nodes.add(isReceiving && !nodeInfo.http().isEmpty() ? fetchProgress(nodeInfo) : nodeInfo);
         }
-        return new ClusterStatus(
-                status.cluster(),
-                status.respondingNode(),
-                status.epoch(),
-                status.change(),
-                status.last(),
-                nodes,
-                status.json());
+        return status.withNodes(nodes);
     }
 
-    private ClusterStatus.NodeStatus fetchProgress(ClusterStatus.NodeStatus nodeInfo) throws InterruptedException {
+    private NodeStatus fetchProgress(NodeStatus nodeInfo) throws InterruptedException {
         try {
-            return ClusterStatus.of(get(nodeInfo.http(), "/cluster", PROGRESS_TIMEOUT)).nodes().stream()
+            return ApiJson.read(get(nodeInfo.http(), "/cluster", PROGRESS_TIMEOUT), ClusterStatus.class)
+                    .nodes()
+                    .stream()
                     .filter(reported -> reported.id().equals(nodeInfo.id()) && reported.total() > 0)
                     .findAny()
                     .orElse(nodeInfo);
@@ -135,34 +149,39 @@ final class AdminHttpClient {
     }
 
     /** Returns which members may be stopped, in the view of the contacted node. */
-    JsonNode safeToStop() throws IOException, InterruptedException {
-        return get(address, "/cluster/safe-to-stop", REQUEST_TIMEOUT);
+    SafeToStop safeToStop() throws IOException, InterruptedException {
+        return ApiJson.read(get("/cluster/safe-to-stop"), SafeToStop.class);
     }
 
     /** Returns which members may be stopped, in the view of another member. */
-    JsonNode safeToStop(ClusterStatus.NodeStatus member) throws IOException, InterruptedException {
-        return get(member.http(), "/cluster/safe-to-stop", MEMBER_VIEW_TIMEOUT);
+    SafeToStop safeToStop(NodeStatus member) throws IOException, InterruptedException {
+        return ApiJson.read(get(member.http(), "/cluster/safe-to-stop", MEMBER_VIEW_TIMEOUT), SafeToStop.class);
     }
 
     SecurityStatus security() throws IOException, InterruptedException {
-        return new SecurityStatus(get(address, "/inspect/security", REQUEST_TIMEOUT));
+        return new SecurityStatus(get("/inspect/security"));
     }
 
-    JsonNode ring() throws IOException, InterruptedException {
-        return get(address, "/ring", REQUEST_TIMEOUT);
+    RingStatus ring() throws IOException, InterruptedException {
+        return ApiJson.read(get("/ring"), RingStatus.class);
     }
 
     /** Raises the cluster version, and returns the node's response. */
-    JsonNode finalizeUpgrade() throws IOException, InterruptedException {
-        return post(address, "/upgrade/finalize", JSON.createObjectNode());
+    RingStatus.Finalized finalizeUpgrade() throws IOException, InterruptedException {
+        return ApiJson.read(post(address, "/upgrade/finalize", JSON.createObjectNode()), RingStatus.Finalized.class);
     }
 
-    JsonNode caches() throws IOException, InterruptedException {
-        return get(address, "/caches", REQUEST_TIMEOUT);
+    CacheStatus.All caches() throws IOException, InterruptedException {
+        return ApiJson.read(get("/caches"), CacheStatus.All.class);
     }
 
     JsonNode cache(String name) throws IOException, InterruptedException {
-        return get(address, "/caches/" + name, REQUEST_TIMEOUT);
+        return get("/caches/" + name);
+    }
+
+    /** Returns the start of a request that changes the ring or a cache. */
+    static ObjectNode changeRequest(String kind) {
+        return JSON.createObjectNode().put("change", kind);
     }
 
     /** Creates, updates, clears or drops a cache, and returns the node's response. */
@@ -171,18 +190,19 @@ final class AdminHttpClient {
     }
 
     /** Returns the progress of a delete-by-prefix job. */
-    JsonNode removal(long id) throws IOException, InterruptedException {
-        return get(address, "/caches/removals/" + id, REQUEST_TIMEOUT);
+    RemovalStatus removal(long id) throws IOException, InterruptedException {
+        return ApiJson.read(get("/caches/removals/" + id), RemovalStatus.class);
     }
 
     /** Creates a snapshot of a node's SSTables, and returns its id and files. */
-    JsonNode createSnapshot(String nodeAddress) throws IOException, InterruptedException {
-        return post(nodeAddress, "/snapshots", JSON.createObjectNode());
+    SnapshotFiles createSnapshot(String nodeAddress) throws IOException, InterruptedException {
+        return ApiJson.read(post(nodeAddress, "/snapshots", JSON.createObjectNode()), SnapshotFiles.class);
     }
 
-    /** Runs one snapshot step (pause, renew, resume or end), and returns the node's response. */
-    JsonNode runSnapshotStep(String nodeAddress, String id, String step) throws IOException, InterruptedException {
-        return post(nodeAddress, "/snapshots/" + id + "/" + step, JSON.createObjectNode());
+    /** Runs one snapshot step (pause, renew, resume or end). Only renew returns files. */
+    SnapshotFiles runSnapshotStep(String nodeAddress, String id, String step) throws IOException, InterruptedException {
+        return ApiJson.read(
+                post(nodeAddress, "/snapshots/" + id + "/" + step, JSON.createObjectNode()), SnapshotFiles.class);
     }
 
     /**
@@ -208,9 +228,7 @@ final class AdminHttpClient {
     /** Creates a Java client for the cluster with the same credentials. */
     MurmurClient client() throws IOException, InterruptedException {
         MurmurClient.Builder builder = MurmurClient.builder().clientName("murmur-cli");
-        cluster().nodes().stream()
-                .filter(nodeInfo -> nodeInfo.state().equals("alive"))
-                .forEach(nodeInfo -> builder.seed(nodeInfo.address()));
+        cluster().nodes().stream().filter(NodeStatus::isAlive).forEach(nodeInfo -> builder.seed(nodeInfo.address()));
         SSLContext tls = login.tls();
         if (tls != null) {
             builder.tls(tls);
@@ -243,8 +261,8 @@ final class AdminHttpClient {
     }
 
     /** Returns the contacted node's settings. */
-    JsonNode config() throws IOException, InterruptedException {
-        return get(address, "/config", REQUEST_TIMEOUT);
+    EffectiveConfig config() throws IOException, InterruptedException {
+        return ApiJson.read(get("/config"), EffectiveConfig.class);
     }
 
     /** Returns a node's metrics in Prometheus' text format, or its error response. */
@@ -298,12 +316,12 @@ final class AdminHttpClient {
      *
      * @throws IOException with the node's error message if it rejects the change
      */
-    JsonNode change(JsonNode change) throws IOException, InterruptedException {
+    ChangeStatus.Started change(JsonNode change) throws IOException, InterruptedException {
         return change(address, change);
     }
 
-    JsonNode change(String nodeAddress, JsonNode change) throws IOException, InterruptedException {
-        return post(nodeAddress, "/ring/changes", change);
+    ChangeStatus.Started change(String nodeAddress, JsonNode change) throws IOException, InterruptedException {
+        return ApiJson.read(post(nodeAddress, "/ring/changes", change), ChangeStatus.Started.class);
     }
 
     /** Submits a recovery or its dry run, and returns the node's response. */
@@ -330,9 +348,9 @@ final class AdminHttpClient {
         }
         String known = localTokens.get(nodeAddress);
         if (known == null) {
+            EffectiveConfig config = ApiJson.read(get(nodeAddress, "/config", REQUEST_TIMEOUT), EffectiveConfig.class);
             known = "Bearer "
-                    + TokenOptions.readLocalToken(
-                            uri(nodeAddress, "/config").getHost(), get(nodeAddress, "/config", REQUEST_TIMEOUT));
+                    + TokenOptions.readLocalToken(uri(nodeAddress, "/config").getHost(), config);
             localTokens.put(nodeAddress, known);
         }
         return known;
@@ -341,8 +359,8 @@ final class AdminHttpClient {
     /**
      * Returns a member's HTTP address: {@code --http} for the contacted node, and the gossiped address for the others.
      */
-    String addressOf(ClusterStatus status, ClusterStatus.NodeStatus member) {
-        return member.name().equals(status.respondingNode()) ? address : member.http();
+    String addressOf(ClusterStatus status, NodeStatus member) {
+        return member.name().equals(status.node()) ? address : member.http();
     }
 
     /**
@@ -351,13 +369,13 @@ final class AdminHttpClient {
      * @return the repair's status, including its {@code id}
      * @throws Refused if the node rejects the request
      */
-    JsonNode repair(String nodeAddress, JsonNode request) throws IOException, InterruptedException {
-        return post(nodeAddress, "/repairs", request);
+    RepairStatus repair(String nodeAddress, JsonNode request) throws IOException, InterruptedException {
+        return ApiJson.read(post(nodeAddress, "/repairs", request), RepairStatus.class);
     }
 
     /** Returns the status of a repair that the node coordinates. */
-    JsonNode repair(String nodeAddress, long id) throws IOException, InterruptedException {
-        return get(nodeAddress, "/repairs/" + id, REQUEST_TIMEOUT);
+    RepairStatus repair(String nodeAddress, long id) throws IOException, InterruptedException {
+        return ApiJson.read(get(nodeAddress, "/repairs/" + id, REQUEST_TIMEOUT), RepairStatus.class);
     }
 
     /** Thrown when a node responds with an error status. Carries the node's error message. */

@@ -1,13 +1,16 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.murmur.cli.admin.ClusterSnapshots.Snapshot;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupOwners;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.migration.progress.ByteSizes;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.http.api.CacheStatus;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
+import io.murmur.node.http.api.RingStatus;
+import io.murmur.node.http.api.SnapshotFiles;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -58,9 +61,9 @@ final class BackupCreator {
         String name = Backup.nameAt(startTime);
         ClusterStatus cluster = node.cluster();
         // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
-        JsonNode ring = node.ring();
-        ArrayNode caches = (ArrayNode) node.caches().path("caches");
-        int version = ring.path("clusterVersion").asInt();
+        RingStatus ring = node.ring();
+        List<CacheStatus> caches = node.caches().caches();
+        int version = ring.clusterVersion();
         if (!ClusterVersion.SUPPORTED.contains(version)) {
             throw new IOException(ClusterVersion.unsupported("the cluster", version, ClusterVersion.SUPPORTED));
         }
@@ -76,7 +79,7 @@ final class BackupCreator {
             // A former replica may have removed data before its snapshot. The owners alone do not show that, because
             // they stay the same when the replication factor of a cache is lowered.
             if (snapshotDuration.compareTo(cleanupDelay) >= 0
-                    && !ring.path("epoch").equals(node.ring().path("epoch"))) {
+                    && ring.epoch() != node.ring().epoch()) {
                 throw new IOException("backup failed: the ring changed while the snapshots were taken; run it again");
             }
             List<SavedFile> files = new ArrayList<>();
@@ -103,14 +106,14 @@ final class BackupCreator {
 
     /** Returns a cache in which a QUORUM write might exist only on the missing nodes, if there is one. */
     private static Optional<String> findCacheWithTooFewReplicas(
-            BackupOwners owners, JsonNode caches, ClusterStatus cluster, Set<String> missing) {
+            BackupOwners owners, List<CacheStatus> caches, ClusterStatus cluster, Set<String> missing) {
         List<String> unavailable = cluster.nodes().stream()
                 .filter(line -> missing.contains(line.name()))
-                .map(ClusterStatus.NodeStatus::id)
+                .map(NodeStatus::id)
                 .toList();
-        for (JsonNode cache : caches) {
-            if (owners.isMajorityMissing(unavailable, cache.path("replicas").asInt())) {
-                return Optional.of(cache.path("name").asText());
+        for (CacheStatus cache : caches) {
+            if (owners.isMajorityMissing(unavailable, cache.replicas())) {
+                return Optional.of(cache.name());
             }
         }
         return Optional.empty();
@@ -130,15 +133,15 @@ final class BackupCreator {
         Snapshot snapshot = unfetched.element();
         List<SavedFile> fetched = new ArrayList<>();
         try {
-            for (JsonNode line : snapshot.response().path("files")) {
+            for (SnapshotFiles.TableFile line : snapshot.response().files()) {
                 keepAlive(node, snapshots, unfetched);
                 if (!snapshots.isIncluded(snapshot)) {
                     return false;
                 }
-                String name = line.path("name").asText();
-                int checksum = (int) line.path("crc32c").asLong();
+                String name = line.name();
+                int checksum = (int) line.crc32c();
                 String storedName = backups.nameOf(snapshot.member().id(), checksum, name);
-                SavedFile file = new SavedFile(storedName, line.path("bytes").asLong(), checksum);
+                SavedFile file = new SavedFile(storedName, line.bytes(), checksum);
                 fetchedBytes += backups.fetch(file, from -> {
                     keepAlive(node, snapshots, unfetched);
                     return node.readSnapshotChunk(snapshot.address(), snapshot.id(), name, from);
@@ -167,14 +170,11 @@ final class BackupCreator {
         }
         lastKeepAliveNanos = now;
         for (Snapshot snapshot : unfetched) {
-            JsonNode file = snapshot.response().path("files").path(0);
-            if (snapshots.isIncluded(snapshot) && !file.isMissingNode()) {
+            List<SnapshotFiles.TableFile> files = snapshot.response().files();
+            if (snapshots.isIncluded(snapshot) && !files.isEmpty()) {
+                SnapshotFiles.TableFile file = files.getFirst();
                 try {
-                    node.readSnapshotChunk(
-                            snapshot.address(),
-                            snapshot.id(),
-                            file.path("name").asText(),
-                            file.path("bytes").asLong());
+                    node.readSnapshotChunk(snapshot.address(), snapshot.id(), file.name(), file.bytes());
                 } catch (IOException e) {
                     snapshots.exclude(snapshot.member(), e);
                 }

@@ -7,6 +7,7 @@ import io.murmur.cli.common.Subcommand;
 import io.murmur.client.InvalidRequestException;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
+import io.murmur.node.http.api.CacheStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +72,7 @@ final class BackupFollowCommand extends Subcommand {
     }
 
     private List<String> caches() throws IOException, InterruptedException {
-        return node.caches().path("caches").findValuesAsText("name");
+        return CacheStatus.names(node.caches().caches());
     }
 
     private void follow(MurmurClient client, BackupRepository backups, List<String> caches) throws IOException {

@@ -15,6 +15,7 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.ring.Caches;
+import io.murmur.node.http.api.CacheStatus;
 import io.murmur.quorum.call.TagEnvelope;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,8 +25,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,7 @@ final class BackupRestoreCommand extends Subcommand {
         BackupRepository backups = folder.open();
         Backup backup =
                 targetTime == null || name != null ? backups.read(name) : backups.latestBefore(targetTime.toInstant());
-        if (cache != null && !backup.caches().findValuesAsText("name").contains(cache)) {
+        if (cache != null && !CacheStatus.names(backup.caches()).contains(cache)) {
             throw new IOException("the backup has no cache '" + cache + "'");
         }
         List<ChangeArchive.Replay> replays =
@@ -179,7 +180,7 @@ final class BackupRestoreCommand extends Subcommand {
         if (!backup.isEntirelyBefore(until)) {
             throw new IOException("backup " + backup.name() + " is newer than " + until + "; omit --backup");
         }
-        List<String> saved = backup.caches().findValuesAsText("name");
+        List<String> saved = CacheStatus.names(backup.caches());
         List<ChangeArchive.Replay> replays = new ArrayList<>();
         for (String cacheName : saved) {
             if (isWanted(cacheName)) {
@@ -197,13 +198,10 @@ final class BackupRestoreCommand extends Subcommand {
     }
 
     private void createMissingCaches(Backup backup) throws IOException, InterruptedException {
-        Set<String> existing = new HashSet<>();
-        node.caches()
-                .path("caches")
-                .forEach(known -> existing.add(known.path("name").asText()));
-        int replicas = node.ring().path("replicas").asInt();
-        for (JsonNode saved : backup.caches()) {
-            String cacheName = saved.path("name").asText();
+        List<String> existing = CacheStatus.names(node.caches().caches());
+        int replicas = node.ring().replicas();
+        for (CacheStatus saved : backup.caches()) {
+            String cacheName = saved.name();
             if (isWanted(cacheName) && !existing.contains(cacheName)) {
                 node.changeCache(createRequest(saved, replicas));
             }
@@ -215,30 +213,21 @@ final class BackupRestoreCommand extends Subcommand {
      *
      * @param maxReplicas the target cluster's replication factor
      */
-    private static JsonNode createRequest(JsonNode saved, int maxReplicas) {
-        ObjectNode change = AdminHttpClient.JSON
-                .createObjectNode()
-                .put("change", "create")
-                .put("cache", saved.path("name").asText())
-                .put("replicas", Math.min(maxReplicas, saved.path("replicas").asInt()));
-        for (String setting : List.of("read", "write", "durability")) {
-            change.put(setting, saved.path(setting).asText());
-        }
-        String events = saved.path("events").asText();
-        change.put("events", events.isEmpty() ? "none" : events);
-        double seconds = saved.path("timeToLiveSeconds").asDouble();
-        change.put("ttl", seconds == 0 ? "none" : Math.round(seconds * 1000) + "ms");
+    private static JsonNode createRequest(CacheStatus saved, int maxReplicas) {
+        ObjectNode change = AdminHttpClient.changeRequest("create")
+                .put("cache", saved.name())
+                .put("replicas", Math.min(maxReplicas, saved.replicas()));
+        change.put("read", saved.read()).put("write", saved.write()).put("durability", saved.durability());
+        change.put("events", saved.events().isEmpty() ? "none" : saved.events());
+        Double seconds = saved.timeToLiveSeconds();
+        change.put("ttl", seconds == null || seconds == 0 ? "none" : Math.round(seconds * 1000) + "ms");
         // Set the limits explicitly: the cache of a numbered Redis database would otherwise inherit those of its parent
         // cache.
-        change.put("max-bytes", "none").put("max-entries", "none");
-        if (saved.path("maxBytes").isNumber()) {
-            change.put("max-bytes", saved.path("maxBytes").asLong() + "B");
-        }
-        if (saved.path("maxEntries").isNumber()) {
-            change.put("max-entries", saved.path("maxEntries").asLong());
-        }
-        if (saved.has("eviction")) {
-            change.put("eviction", saved.path("eviction").asText());
+        CacheStatus.Size size = saved.size();
+        change.put("max-bytes", size == null || size.maxBytes() == null ? "none" : size.maxBytes() + "B");
+        change.put("max-entries", size == null ? "none" : Objects.toString(size.maxEntries(), "none"));
+        if (size != null) {
+            change.put("eviction", size.eviction());
         }
         return change;
     }

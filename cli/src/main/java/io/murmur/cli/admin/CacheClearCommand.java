@@ -1,8 +1,9 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.RemovalStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
@@ -42,33 +43,30 @@ final class CacheClearCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change =
-                AdminHttpClient.JSON.createObjectNode().put("change", "clear").put("cache", name);
+        ObjectNode change = AdminHttpClient.changeRequest("clear").put("cache", name);
         PrintWriter out = out();
         if (prefix == null) {
             node.changeCache(change);
             out.println("cache '" + name + "' is cleared");
             return 0;
         }
-        JsonNode removal = node.changeCache(change.put("prefix", prefix));
-        for (int polls = 1; !removal.path("isOver").asBoolean(); polls++) {
+        RemovalStatus removal = ApiJson.read(node.changeCache(change.put("prefix", prefix)), RemovalStatus.class);
+        for (int polls = 1; !removal.isOver(); polls++) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            removal = node.removal(removal.path("id").asLong());
+            removal = node.removal(removal.id());
             if (polls % POLLS_PER_REPORT == 0) {
                 out.printf(
                         "%d keys deleted, %d of %d partitions scanned%n",
-                        removal.path("removed").asLong(),
-                        removal.path("partitionsDone").asInt(),
-                        removal.path("partitions").asInt());
+                        removal.removed(), removal.partitionsDone(), removal.partitions());
                 out.flush();
             }
         }
-        out.printf("%d keys deleted%n", removal.path("removed").asLong());
+        out.printf("%d keys deleted%n", removal.removed());
         out.flush();
-        if (removal.path("failure").isNull()) {
+        if (removal.failure() == null) {
             return 0;
         }
-        err().println(removal.path("failure").asText());
+        err().println(removal.failure());
         return 1;
     }
 }

@@ -35,8 +35,7 @@ final class CacheCreateCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change =
-                AdminHttpClient.JSON.createObjectNode().put("change", "create").put("cache", name);
+        ObjectNode change = AdminHttpClient.changeRequest("create").put("cache", name);
         if (replicas != null) {
             change.put("replicas", replicas);
         }

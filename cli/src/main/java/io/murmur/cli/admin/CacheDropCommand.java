@@ -28,8 +28,7 @@ final class CacheDropCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change =
-                AdminHttpClient.JSON.createObjectNode().put("change", "drop").put("cache", name);
+        ObjectNode change = AdminHttpClient.changeRequest("drop").put("cache", name);
         node.changeCache(change);
         out().println("cache '" + name + "' was dropped");
         return 0;

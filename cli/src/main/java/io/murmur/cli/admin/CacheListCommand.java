@@ -1,8 +1,8 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.migration.progress.ByteSizes;
+import io.murmur.node.http.api.CacheStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -31,10 +31,9 @@ final class CacheListCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        JsonNode page = node.caches();
         PrintWriter out = out();
         if (json) {
-            out.println(page.toPrettyString());
+            out.println(node.get("/caches").toPrettyString());
             return 0;
         }
         TextTable table = new TextTable(
@@ -49,31 +48,28 @@ final class CacheListCommand extends Subcommand {
                 "full",
                 "eviction",
                 "evicted");
-        for (JsonNode cache : page.path("caches")) {
-            long hits = cache.path("hits").asLong();
-            long reads = hits + cache.path("misses").asLong();
-            boolean isBounded = cache.has("eviction");
+        CacheStatus.All all = node.caches();
+        long bytes = 0;
+        for (CacheStatus cache : all.caches()) {
+            CacheStatus.Size size = cache.size();
+            bytes += size == null ? 0 : size.bytes();
             table.row(
-                    cache.path("name").asText(),
-                    cache.path("replicas").asText(),
-                    Long.toString(reads),
-                    reads == 0 ? "-" : CacheTable.percent((double) hits / reads),
-                    CacheTable.forecast(cache, "hitRatioWithHalf"),
-                    CacheTable.forecast(cache, "hitRatioWithTwice"),
-                    isBounded ? cache.path("entries").asText() : "-",
-                    isBounded ? ByteSizes.format(cache.path("bytes").asLong()) : "-",
-                    isBounded ? CacheTable.percent(CacheTable.utilization(cache)) : "-",
-                    isBounded ? cache.path("eviction").asText() : "-",
-                    isBounded ? cache.path("evicted").asText() : "-");
+                    cache.name(),
+                    cache.replicas(),
+                    cache.hits() + cache.misses(),
+                    CacheTable.hitRatio(cache),
+                    size == null ? null : CacheTable.percent(size.hitRatioWithHalf()),
+                    size == null ? null : CacheTable.percent(size.hitRatioWithTwice()),
+                    size == null ? null : size.entries(),
+                    size == null ? null : ByteSizes.format(size.bytes()),
+                    size == null ? null : CacheTable.percent(size.utilization()),
+                    size == null ? null : size.eviction(),
+                    size == null ? null : size.evicted());
         }
         table.print(out);
-        if (page.path("maxBytes").isNumber()) {
-            long bytes = 0;
-            for (JsonNode cache : page.path("caches")) {
-                bytes += cache.path("bytes").asLong();
-            }
-            out.println("all caches: " + ByteSizes.format(bytes) + " of "
-                    + ByteSizes.format(page.path("maxBytes").asLong()) + " allowed on this node");
+        if (all.maxBytes() != null) {
+            out.println("all caches: " + ByteSizes.format(bytes) + " of " + ByteSizes.format(all.maxBytes())
+                    + " allowed on this node");
         }
         out.flush();
         return 0;

@@ -3,6 +3,8 @@ package io.murmur.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.CacheStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -33,8 +35,7 @@ final class CacheSetCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change =
-                AdminHttpClient.JSON.createObjectNode().put("change", "set").put("cache", name);
+        ObjectNode change = AdminHttpClient.changeRequest("set").put("cache", name);
         options.addTo(change);
         if (change.size() == 2) {
             throw new IOException("nothing to change; specify a setting, such as --max-bytes 4GiB");
@@ -43,7 +44,7 @@ final class CacheSetCommand extends Subcommand {
         PrintWriter out = out();
         CacheTable.print(cache, out);
         if (change.has("max-bytes") || change.has("max-entries")) {
-            out.print(notice(cache));
+            out.print(notice(ApiJson.read(cache, CacheStatus.class)));
             out.flush();
         }
         return 0;
@@ -53,16 +54,16 @@ final class CacheSetCommand extends Subcommand {
      * Returns a message that explains the effect of a new size limit. Only size-limited caches are measured, so if the
      * cache had no limit before, the node cannot yet know whether it exceeds the new one.
      */
-    private static String notice(JsonNode cache) {
-        if (!cache.has("eviction")) {
+    private static String notice(CacheStatus cache) {
+        CacheStatus.Size size = cache.size();
+        if (size == null) {
             return "";
         }
-        String effect = cache.path("eviction").asText().equals("none")
+        String effect = size.eviction().equals("none")
                 ? "rejects writes until enough data is deleted"
                 : "evicts entries in the background";
-        return CacheTable.utilization(cache) > 1
+        return size.utilization() > 1
                 ? "the node exceeds the new limit and " + effect + "\n"
-                : "a node that exceeds the new limit " + effect + "; see ./murmur cache show "
-                        + cache.path("name").asText() + "\n";
+                : "a node that exceeds the new limit " + effect + "; see ./murmur cache show " + cache.name() + "\n";
     }
 }

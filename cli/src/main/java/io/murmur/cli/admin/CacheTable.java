@@ -2,8 +2,12 @@ package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.migration.progress.ByteSizes;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.CacheStatus;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Prints one cache's settings and statistics as a table. */
 final class CacheTable {
@@ -11,34 +15,32 @@ final class CacheTable {
     private CacheTable() {}
 
     /** Prints a cache, given as the JSON of {@code /caches/NAME}. */
-    static void print(JsonNode cache, PrintWriter out) {
-        TextTable table = new TextTable("cache", cache.path("name").asText());
-        table.row("replicas", cache.path("replicas").asText());
-        table.row("read level", cache.path("read").asText());
-        table.row("write level", cache.path("write").asText());
-        table.row("durability", cache.path("durability").asText());
-        JsonNode seconds = cache.path("timeToLiveSeconds");
-        table.row("time to live", seconds.isNumber() ? seconds.asText() + " s" : "-");
-        String events = cache.path("events").asText();
-        table.row("events", events.isEmpty() ? "-" : events);
-        table.row("max bytes", limit(cache, "maxBytes"));
-        table.row("max entries", limit(cache, "maxEntries"));
-        if (cache.has("eviction")) {
-            table.row("eviction", cache.path("eviction").asText());
-            table.row("local bytes", ByteSizes.format(cache.path("bytes").asLong()));
-            table.row("local entries", cache.path("entries").asText());
-            table.row("full", percent(utilization(cache)));
-            table.row("local evictions", cache.path("evicted").asText());
-            JsonNode age = cache.path("evictedAgeSeconds");
-            table.row("age at eviction", age.isNumber() ? age.asLong() + " s" : "-");
+    static void print(JsonNode response, PrintWriter out) throws IOException {
+        CacheStatus cache = ApiJson.read(response, CacheStatus.class);
+        CacheStatus.Size size = cache.size();
+        TextTable table = new TextTable("cache", cache.name());
+        table.row("replicas", cache.replicas());
+        table.row("read level", cache.read());
+        table.row("write level", cache.write());
+        table.row("durability", cache.durability());
+        table.row("time to live", cache.timeToLiveSeconds() == null ? null : cache.timeToLiveSeconds() + " s");
+        table.row("events", cache.events().isEmpty() ? null : cache.events());
+        table.row("max bytes", size == null || size.maxBytes() == null ? null : ByteSizes.format(size.maxBytes()));
+        table.row("max entries", size == null ? null : size.maxEntries());
+        if (size != null) {
+            table.row("eviction", size.eviction());
+            table.row("local bytes", ByteSizes.format(size.bytes()));
+            table.row("local entries", size.entries());
+            table.row("full", percent(size.utilization()));
+            table.row("local evictions", size.evicted());
+            Double age = size.evictedAgeSeconds();
+            table.row("age at eviction", age == null ? null : age.longValue() + " s");
         }
-        long hits = cache.path("hits").asLong();
-        long reads = hits + cache.path("misses").asLong();
-        table.row("local reads", Long.toString(reads));
-        table.row("hits", reads == 0 ? "-" : percent((double) hits / reads));
-        table.row("hits at 0.5x limit", forecast(cache, "hitRatioWithHalf"));
-        table.row("hits at 2x limit", forecast(cache, "hitRatioWithTwice"));
-        addConsumerGroups(cache, table);
+        table.row("local reads", cache.hits() + cache.misses());
+        table.row("hits", hitRatio(cache));
+        table.row("hits at 0.5x limit", size == null ? null : percent(size.hitRatioWithHalf()));
+        table.row("hits at 2x limit", size == null ? null : percent(size.hitRatioWithTwice()));
+        addConsumerGroups(response, table);
         table.print(out);
         out.flush();
     }
@@ -61,31 +63,12 @@ final class CacheTable {
                                 + entry.path("tries")));
     }
 
-    private static String limit(JsonNode cache, String name) {
-        JsonNode limit = cache.path(name);
-        return !limit.isNumber() ? "-" : name.equals("maxBytes") ? ByteSizes.format(limit.asLong()) : limit.asText();
+    static @Nullable String hitRatio(CacheStatus cache) {
+        long reads = cache.hits() + cache.misses();
+        return reads == 0 ? null : percent((double) cache.hits() / reads);
     }
 
-    /**
-     * Returns the used fraction of the cache's or the node's size limit, whichever fraction is higher; 0 if there is no
-     * limit.
-     */
-    static double utilization(JsonNode cache) {
-        double ofBytes = Math.max(fraction(cache, "bytes", "maxBytes"), fraction(cache, "bytes", "nodeMaxBytes"));
-        return Math.max(fraction(cache, "entries", "maxEntries"), ofBytes);
-    }
-
-    private static double fraction(JsonNode cache, String used, String limit) {
-        return cache.path(limit).asLong() == 0
-                ? 0
-                : cache.path(used).asDouble() / cache.path(limit).asLong();
-    }
-
-    static String forecast(JsonNode cache, String name) {
-        return cache.has(name) ? percent(cache.path(name).asDouble()) : "-";
-    }
-
-    static String percent(double fraction) {
-        return String.format(Locale.ROOT, "%.1f %%", fraction * 100);
+    static @Nullable String percent(@Nullable Double fraction) {
+        return fraction == null ? null : String.format(Locale.ROOT, "%.1f %%", fraction * 100);
     }
 }

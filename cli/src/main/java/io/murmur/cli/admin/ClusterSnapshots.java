@@ -1,6 +1,8 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
+import io.murmur.node.http.api.SnapshotFiles;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,9 +45,9 @@ final class ClusterSnapshots implements AutoCloseable {
      * @param address the node's HTTP address
      * @param response the node's response, which lists the files
      */
-    record Snapshot(ClusterStatus.NodeStatus member, String address, JsonNode response) {
+    record Snapshot(NodeStatus member, String address, SnapshotFiles response) {
         String id() {
-            return response.path("id").asText();
+            return response.id();
         }
     }
 
@@ -71,11 +73,8 @@ final class ClusterSnapshots implements AutoCloseable {
      * Takes the snapshots and returns the usable ones. Each step finishes on all included nodes before the next starts.
      */
     List<Snapshot> create(ClusterStatus cluster) throws InterruptedException {
-        List<ClusterStatus.NodeStatus> members = cluster.nodes().stream()
-                .filter(line -> !line.role().equals("none"))
-                .toList();
         // Preliminary snapshots flush the memtables and detect unreachable nodes, which keeps the pause short.
-        started = runInParallel(members, member -> member, late -> false, member -> {
+        started = runInParallel(cluster.participants(), member -> member, late -> false, member -> {
             String address = node.addressOf(cluster, member);
             return new Snapshot(member, address, node.createSnapshot(address));
         });
@@ -98,7 +97,7 @@ final class ClusterSnapshots implements AutoCloseable {
     }
 
     /** Excludes a node from the backup. */
-    void exclude(ClusterStatus.NodeStatus member, Throwable reason) {
+    void exclude(NodeStatus member, Throwable reason) {
         missing.putIfAbsent(member.name(), String.valueOf(reason.getMessage()));
     }
 
@@ -127,12 +126,9 @@ final class ClusterSnapshots implements AutoCloseable {
      *     {@link #grace}
      */
     private <T> List<Snapshot> runInParallel(
-            List<T> all,
-            Function<T, ClusterStatus.NodeStatus> memberOf,
-            Predicate<Set<String>> mayExclude,
-            SnapshotRequest<T> step)
+            List<T> all, Function<T, NodeStatus> memberOf, Predicate<Set<String>> mayExclude, SnapshotRequest<T> step)
             throws InterruptedException {
-        IdentityHashMap<Future<Snapshot>, ClusterStatus.NodeStatus> waiting = new IdentityHashMap<>();
+        IdentityHashMap<Future<Snapshot>, NodeStatus> waiting = new IdentityHashMap<>();
         List<Snapshot> done = new ArrayList<>();
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
@@ -154,7 +150,7 @@ final class ClusterSnapshots implements AutoCloseable {
                     waiting.values().forEach(member -> missing.putIfAbsent(member.name(), reason));
                     break;
                 }
-                ClusterStatus.NodeStatus member = Objects.requireNonNull(waiting.remove(result));
+                NodeStatus member = Objects.requireNonNull(waiting.remove(result));
                 try {
                     done.add(result.get());
                 } catch (ExecutionException e) {

@@ -6,6 +6,7 @@ import io.murmur.cli.backup.RdbExporter;
 import io.murmur.cli.backup.TempFolder;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.engine.Cleanup;
+import io.murmur.node.http.api.CacheStatus;
 import io.murmur.redis.rdb.RdbDialect;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,7 +140,7 @@ public final class ExportCommand extends Subcommand {
 
     private void export(BackupRepository backups, Backup backup, RdbExporter.Options options)
             throws IOException, InterruptedException {
-        if (!backup.caches().findValuesAsText("name").contains(cache)) {
+        if (!CacheStatus.names(backup.caches()).contains(cache)) {
             throw new IOException("the backup has no cache '" + cache + "'");
         }
         backups.read(backup, tempDirectory, tables -> {

@@ -27,8 +27,7 @@ public final class LeaveCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "leave");
-        change.put("node", node);
+        ObjectNode change = AdminHttpClient.changeRequest("leave").put("node", node);
         return options.run(change, out());
     }
 }

@@ -1,7 +1,9 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.migration.check.TargetCluster;
+import io.murmur.node.config.Setting;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +18,13 @@ final class MigrationTargets {
     /** Returns the Redis ports of the nodes in the contacted node's region, including those that are down. */
     static List<HostAndPort> redisAddresses(ClusterStatus status) throws IOException {
         Set<String> regions = status.nodes().stream()
-                .filter(member -> member.name().equals(status.respondingNode()))
-                .map(ClusterStatus.NodeStatus::region)
+                .filter(member -> member.name().equals(status.node()))
+                .map(NodeStatus::region)
                 .collect(Collectors.toSet());
         List<HostAndPort> addresses = new ArrayList<>();
-        for (JsonNode member : status.json().path("nodes")) {
-            String address = member.path("resp").asText();
-            if (!address.isEmpty()
-                    && member.path("share").asDouble() > 0
-                    && regions.contains(member.path("region").asText())) {
+        for (NodeStatus member : status.nodes()) {
+            String address = member.gossip() == null ? "" : member.gossip().resp();
+            if (!address.isEmpty() && member.share() > 0 && regions.contains(member.region())) {
                 addresses.add(HostAndPort.from(address));
             }
         }
@@ -37,11 +37,11 @@ final class MigrationTargets {
     static TargetCluster describe(AdminHttpClient node) throws IOException, InterruptedException {
         ClusterStatus status = node.cluster();
         List<TargetCluster.NodeResources> resources = new ArrayList<>();
-        for (ClusterStatus.NodeStatus member : status.nodes()) {
+        for (NodeStatus member : status.nodes()) {
             if (member.share() > 0) {
                 double regionShare = status.nodes().stream()
                         .filter(other -> other.region().equals(member.region()))
-                        .mapToDouble(ClusterStatus.NodeStatus::share)
+                        .mapToDouble(NodeStatus::share)
                         .sum();
                 String metrics = metrics(node, node.addressOf(status, member));
                 resources.add(new TargetCluster.NodeResources(
@@ -51,9 +51,8 @@ final class MigrationTargets {
                         gauge(metrics, "jvm_memory_max_bytes{area=\"heap\"}")));
             }
         }
-        JsonNode byPrefix = node.config().path("settings").path("resp.cache-by-prefix");
-        return new TargetCluster(
-                node.ring().path("cluster").asText(), byPrefix.path("value").asBoolean(), resources);
+        String byPrefix = node.config().setting(Setting.RESP_CACHE_BY_PREFIX).value();
+        return new TargetCluster(node.ring().cluster(), Boolean.parseBoolean(byPrefix), resources);
     }
 
     /** Returns an empty text if the node's HTTP port cannot be reached from here. */

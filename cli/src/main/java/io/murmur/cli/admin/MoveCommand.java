@@ -33,8 +33,7 @@ public final class MoveCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "move");
-        change.put("node", node);
+        ObjectNode change = AdminHttpClient.changeRequest("move").put("node", node);
         if (zone != null) {
             change.put("zone", zone);
         }

@@ -3,11 +3,12 @@ package io.murmur.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.ChangeStatus;
+import io.murmur.node.http.api.RecoveryPlan;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,47 +68,34 @@ public final class RecoverCommand extends Subcommand {
         }
         JsonNode response = options.node().recover(request);
         PrintWriter out = out();
-        if (response.has("what")) {
-            return options.follow(response, out);
-        }
-        if (response.path("started").asBoolean()) {
-            out.printf(
-                    "the lost nodes are fenced and removed (ring epoch %d)%n",
-                    response.path("epoch").asLong());
+        RecoveryPlan plan = ApiJson.read(response, RecoveryPlan.class);
+        ChangeStatus.Started started = ApiJson.read(response, ChangeStatus.Started.class);
+        if (!plan.started()) {
+            printDryRun(plan, out);
+        } else if (started.change().kind().isEmpty()) {
+            out.printf("the lost nodes are fenced and removed (ring epoch %d)%n", started.epoch());
         } else {
-            printDryRun(response, out);
+            return options.follow(started, out);
         }
         out.flush();
         return 0;
     }
 
-    private static void printDryRun(JsonNode plan, PrintWriter out) {
+    private static void printDryRun(RecoveryPlan plan, PrintWriter out) {
         out.println("Dry run: nothing was changed.");
         out.printf(
-                "Lost:      %s (%s of %s voters)%n",
-                names(plan.path("lost")), plan.path("lostVoters"), plan.path("voters"));
-        out.printf("Survivors: %s (all agree)%n", names(plan.path("survivors")));
-        if (plan.has("aborts")) {
-            out.printf("Aborts:    %s%n", plan.path("aborts").asText());
+                "Lost:      %s (%s of %s voters)%n", String.join(", ", plan.lost()), plan.lostVoters(), plan.voters());
+        out.printf("Survivors: %s (all agree)%n", String.join(", ", plan.survivors()));
+        if (!plan.aborts().isEmpty()) {
+            out.printf("Aborts:    %s%n", plan.aborts());
         }
-        out.printf("%nPartitions, out of %s, by the replicas that they have lost:%n", plan.path("partitions"));
+        out.printf("%nPartitions, out of %s, by the replicas that they have lost:%n", plan.partitions());
         out.println("   some  majority    all  cache");
-        for (JsonNode cache : plan.path("caches")) {
-            out.printf(
-                    "%7s %9s %6s  %s%n",
-                    cache.path("someLost"),
-                    cache.path("majorityLost"),
-                    cache.path("allLost"),
-                    cache.path("name").asText());
+        for (RecoveryPlan.Loss cache : plan.caches()) {
+            out.printf("%7s %9s %6s  %s%n", cache.someLost(), cache.majorityLost(), cache.allLost(), cache.name());
         }
         out.printf(
                 "%n%s%nThis cannot be undone. To proceed, repeat the command with --confirm %s%n",
-                RISKS, plan.path("confirm").asText());
-    }
-
-    private static String names(JsonNode array) {
-        return StreamSupport.stream(array.spliterator(), false)
-                .map(JsonNode::asText)
-                .collect(Collectors.joining(", "));
+                RISKS, plan.confirm());
     }
 }

@@ -31,8 +31,8 @@ public final class RemoveCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "remove");
-        change.put("node", node).put("evenIfAlive", evenIfAlive);
+        ObjectNode change =
+                AdminHttpClient.changeRequest("remove").put("node", node).put("evenIfAlive", evenIfAlive);
         return options.run(change, out());
     }
 }

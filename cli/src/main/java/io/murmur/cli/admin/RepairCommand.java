@@ -1,9 +1,10 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.RingStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -61,8 +62,8 @@ public final class RepairCommand extends Subcommand {
             throw new ParameterException(command(), "--key and --partition are mutually exclusive");
         }
         ClusterStatus cluster = node.cluster();
-        JsonNode ring = node.ring();
-        int partitionCount = ring.path("partitions").asInt();
+        RingStatus ring = node.ring();
+        int partitionCount = ring.partitions();
         List<Integer> selectedPartitions = selectedPartitions(partitionCount);
         PrintWriter out = out();
         if (cache != null && key == null) {

@@ -1,8 +1,11 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.migration.progress.RemainingTime;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
+import io.murmur.node.http.api.RepairStatus;
+import io.murmur.node.http.api.RingStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -11,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,18 +24,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepairRun {
 
-    private static final int BAR_WIDTH = 30;
     private static final int POLL_MILLIS = 100;
     private static final int PRINT_EVERY_MILLIS = 1000;
 
     private final AdminHttpClient node;
     private final ClusterStatus cluster;
-    private final JsonNode ring;
+    private final RingStatus ring;
     private final @Nullable String cache;
     private final PrintWriter out;
-    private final boolean isTerminal = Boolean.getBoolean("murmur.terminal");
 
-    private final Map<String, ClusterStatus.NodeStatus> members = new TreeMap<>();
+    private final Map<String, NodeStatus> members = new TreeMap<>();
 
     /** Names of the nodes that cannot coordinate a repair, mapped to the reasons. */
     private final Map<String, String> unusable = new TreeMap<>();
@@ -45,23 +47,19 @@ final class RepairRun {
     private static final class NodeRepair {
         final String name;
         final String address;
-        JsonNode status;
+        RepairStatus status;
 
         @Nullable
         String pollFailure;
 
-        NodeRepair(String name, String address, JsonNode initialStatus) {
+        NodeRepair(String name, String address, RepairStatus initialStatus) {
             this.name = name;
             this.address = address;
             this.status = initialStatus;
         }
 
         boolean isFinished() {
-            return pollFailure != null || status.path("over").asBoolean();
-        }
-
-        long count(String field) {
-            return status.path(field).asLong();
+            return pollFailure != null || status.over();
         }
     }
 
@@ -71,20 +69,20 @@ final class RepairRun {
      * @param ring the response of {@code /ring}
      * @param cache a cache whose existence the nodes verify, or null
      */
-    RepairRun(AdminHttpClient node, ClusterStatus cluster, JsonNode ring, @Nullable String cache, PrintWriter out)
+    RepairRun(AdminHttpClient node, ClusterStatus cluster, RingStatus ring, @Nullable String cache, PrintWriter out)
             throws IOException {
         this.node = node;
         this.cluster = cluster;
         this.ring = ring;
         this.cache = cache;
         this.out = out;
-        for (ClusterStatus.NodeStatus line : cluster.nodes()) {
+        for (NodeStatus line : cluster.nodes()) {
             if (line.role().equals("member") || line.role().equals("leaving")) {
                 if (members.put(line.name(), line) != null) {
                     throw new IOException("more than one member is called '" + line.name()
                             + "', so replicas are ambiguous; give each node a unique name");
                 }
-                if (!line.isGossiping() && !line.name().equals(cluster.respondingNode())) {
+                if (!line.isGossiping() && !line.name().equals(cluster.node())) {
                     unusable.put(line.name(), "'" + line.name() + "' is " + line.state());
                 }
             }
@@ -95,26 +93,25 @@ final class RepairRun {
     boolean run(List<Integer> partitions) throws IOException, InterruptedException {
         RemainingTime estimate = new RemainingTime(System.nanoTime());
         start(partitions);
-        String previous = "";
+        ProgressBar bar = new ProgressBar(out);
         long printedNanos = System.nanoTime();
         while (!repairs.stream().allMatch(NodeRepair::isFinished)) {
             for (NodeRepair repair : repairs) {
                 poll(repair);
             }
-            String line = line(partitions.size(), estimate);
-            boolean isTime =
-                    isTerminal || System.nanoTime() - printedNanos >= TimeUnit.MILLISECONDS.toNanos(PRINT_EVERY_MILLIS);
-            if (isTime && !line.equals(previous)) {
-                out.print(isTerminal ? "\r\033[2K" + line : line + System.lineSeparator());
-                out.flush();
-                previous = line;
+            long done = sum(RepairStatus::done);
+            String details = ", " + sum(RepairStatus::differing) + " differed, keys: " + keyCounts()
+                    + estimate.left(done, partitions.size(), System.nanoTime());
+            if (bar.isTerminal()
+                    || System.nanoTime() - printedNanos >= TimeUnit.MILLISECONDS.toNanos(PRINT_EVERY_MILLIS)) {
+                bar.show(done, partitions.size(), details);
                 printedNanos = System.nanoTime();
             }
             if (!repairs.stream().allMatch(NodeRepair::isFinished)) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
         }
-        out.print(isTerminal && !previous.isEmpty() ? "\r\033[2K" : "");
+        bar.erase();
         return printSummary(partitions.size(), estimate);
     }
 
@@ -145,14 +142,8 @@ final class RepairRun {
         }
     }
 
-    private List<String> owners(int partition) {
-        List<String> owners = new ArrayList<>();
-        ring.path("owners").path(partition).forEach(owner -> owners.add(owner.asText()));
-        return owners;
-    }
-
     private @Nullable String coordinator(int partition) {
-        return owners(partition).stream()
+        return ring.owners().get(partition).stream()
                 .filter(owner -> members.containsKey(owner) && !unusable.containsKey(owner))
                 .findFirst()
                 .orElse(null);
@@ -160,14 +151,14 @@ final class RepairRun {
 
     private String noCoordinatorReason(int partition) {
         return "no replica is available: "
-                + owners(partition).stream()
+                + ring.owners().get(partition).stream()
                         .map(owner -> unusable.getOrDefault(owner, "'" + owner + "' is unknown"))
                         .collect(Collectors.joining("; "));
     }
 
     /** Starts the repair of these partitions on a node, and returns whether the node accepted it. */
     private boolean start(String name, List<Integer> partitions) throws IOException, InterruptedException {
-        ClusterStatus.NodeStatus line = members.get(name);
+        NodeStatus line = members.get(name);
         String address = line == null ? "" : node.addressOf(cluster, line);
         if (address.isEmpty()) {
             unusable.put(name, "'" + name + "' has not advertised an HTTP address");
@@ -199,31 +190,21 @@ final class RepairRun {
             return;
         }
         try {
-            repair.status = node.repair(repair.address, repair.count("id"));
+            repair.status = node.repair(repair.address, repair.status.id());
         } catch (IOException e) {
             repair.pollFailure =
                     "'" + repair.name + "' became unreachable while coordinating the repair: " + e.getMessage();
         }
     }
 
-    private long sum(String field) {
-        return repairs.stream().mapToLong(repair -> repair.count(field)).sum();
+    private long sum(ToLongFunction<RepairStatus> field) {
+        return repairs.stream()
+                .mapToLong(repair -> field.applyAsLong(repair.status))
+                .sum();
     }
 
-    private String line(int total, RemainingTime estimate) {
-        long done = sum("done");
-        int filled = total == 0 ? 0 : (int) (done * BAR_WIDTH / total);
-        return String.format(
-                Locale.ROOT,
-                "[%s%s] %d of %d partitions, %d differed, keys: %d pulled, %d pushed%s",
-                "#".repeat(filled),
-                ".".repeat(BAR_WIDTH - filled),
-                done,
-                total,
-                sum("differing"),
-                sum("keysPulled"),
-                sum("keysPushed"),
-                estimate.left(done, total, System.nanoTime()));
+    private String keyCounts() {
+        return sum(RepairStatus::keysPulled) + " pulled, " + sum(RepairStatus::keysPushed) + " pushed";
     }
 
     private boolean printSummary(int total, RemainingTime estimate) {
@@ -231,30 +212,25 @@ final class RepairRun {
         Map<String, List<Integer>> partitionsByReason = new TreeMap<>(unassigned);
         unassigned.forEach((reason, affected) -> incomplete.put(reason, (long) affected.size()));
         for (NodeRepair repair : repairs) {
-            for (JsonNode part : repair.status.path("incomplete")) {
-                List<Integer> affected =
-                        partitionsByReason.computeIfAbsent(part.path("why").asText(), ignored -> new ArrayList<>());
-                part.path("partitions").forEach(partition -> affected.add(partition.asInt()));
-                incomplete.merge(
-                        part.path("why").asText(),
-                        (long) part.path("partitions").size(),
-                        Long::sum);
+            for (RepairStatus.Incomplete part : repair.status.incomplete()) {
+                List<Integer> affected = partitionsByReason.computeIfAbsent(part.why(), ignored -> new ArrayList<>());
+                affected.addAll(part.partitions());
+                incomplete.merge(part.why(), (long) part.partitions().size(), Long::sum);
             }
             if (repair.pollFailure != null) {
-                incomplete.merge(repair.pollFailure, repair.count("partitions") - repair.count("done"), Long::sum);
+                incomplete.merge(
+                        repair.pollFailure, (long) repair.status.partitions() - repair.status.done(), Long::sum);
             }
         }
-        long completed = sum("completed");
+        long completed = sum(RepairStatus::completed);
         out.printf(
                 Locale.ROOT,
-                "%d of %d partitions compared across all replicas in %.1f s: %d differed; keys repaired:"
-                        + " %d pulled, %d pushed%n",
+                "%d of %d partitions compared across all replicas in %.1f s: %d differed; keys repaired: %s%n",
                 completed,
                 total,
                 estimate.seconds(System.nanoTime()),
-                sum("differing"),
-                sum("keysPulled"),
-                sum("keysPushed"));
+                sum(RepairStatus::differing),
+                keyCounts());
         incomplete.forEach((reason, count) -> out.printf(
                 Locale.ROOT,
                 "incomplete: %d partitions%s: %s%n",

@@ -31,8 +31,8 @@ public final class ReplaceCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "replace");
-        change.put("node", dead).put("by", replacement);
+        ObjectNode change =
+                AdminHttpClient.changeRequest("replace").put("node", dead).put("by", replacement);
         return options.run(change, out());
     }
 }

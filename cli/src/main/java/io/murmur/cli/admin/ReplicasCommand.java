@@ -35,8 +35,7 @@ public final class ReplicasCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.JSON.createObjectNode().put("change", "replicas");
-        change.put("replicas", replicas);
+        ObjectNode change = AdminHttpClient.changeRequest("replicas").put("replicas", replicas);
         if (cache != null) {
             change.put("cache", cache);
         }

@@ -1,7 +1,7 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.node.http.api.ChangeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Mixin;
@@ -30,11 +30,9 @@ final class RingChangeOptions {
     }
 
     /** Shows the progress of the change that a node's response describes, and returns the exit code. */
-    int follow(JsonNode response, PrintWriter out) throws IOException, InterruptedException {
-        ClusterStatus.Change started = ClusterStatus.Change.of(response);
-        long epoch = response.path("epoch").asLong();
-        out.printf("%s (ring epoch %d)%n", started.description(), epoch);
+    int follow(ChangeStatus.Started started, PrintWriter out) throws IOException, InterruptedException {
+        out.printf("%s (ring epoch %d)%n", started.change().what(), started.epoch());
         out.flush();
-        return noWait || new RingChangeProgress(node, out).awaitCompletion(started, epoch) ? 0 : 1;
+        return noWait || new RingChangeProgress(node, out).awaitCompletion(started.change(), started.epoch()) ? 0 : 1;
     }
 }

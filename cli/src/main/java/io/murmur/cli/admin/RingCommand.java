@@ -1,12 +1,12 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.node.http.api.RingStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,23 +34,23 @@ public final class RingCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        JsonNode ring = node.ring();
         PrintWriter out = out();
         if (json) {
-            out.println(ring.toPrettyString());
+            out.println(node.get("/ring").toPrettyString());
             return 0;
         }
+        RingStatus ring = node.ring();
         out.printf(
                 "Ring epoch %d: %d partitions, %d replicas, voters: %s%n",
-                ring.path("epoch").asLong(),
-                ring.path("partitions").asInt(),
-                ring.path("replicas").asInt(),
-                String.join(", ", names(ring.path("voters")).stream().sorted().toList()));
-        if (ring.path("change").isObject()) {
-            out.printf("In progress: %s%n", ring.path("change").path("what").asText());
+                ring.epoch(),
+                ring.partitions(),
+                ring.replicas(),
+                String.join(", ", ring.voters().stream().sorted().toList()));
+        if (ring.change() != null) {
+            out.printf("In progress: %s%n", ring.change().change().what());
         }
         if (partitions) {
-            list(ring.path("owners"), ring.path("nextOwners"), out);
+            list(ring.owners(), ring.nextOwners(), out);
         } else {
             count(ring, out);
         }
@@ -58,32 +58,22 @@ public final class RingCommand extends Subcommand {
         return 0;
     }
 
-    private static void count(JsonNode ring, PrintWriter out) {
-        boolean isMoving = ring.has("nextOwners");
-        List<JsonNode> members = new ArrayList<>();
-        ring.path("members").forEach(members::add);
-        members.sort(Comparator.comparing(member -> member.path("name").asText()));
-        List<String> headers = new ArrayList<>(List.of("node", "region/zone", "weight", "partitions", "first"));
-        if (isMoving) {
-            headers.add("next");
-        }
-        TextTable table = new TextTable(headers.toArray(String[]::new));
-        for (JsonNode member : members) {
-            List<String> cells = new ArrayList<>();
-            cells.add(member.path("name").asText());
-            cells.add(member.path("region").asText() + "/" + member.path("zone").asText());
-            for (String count : List.of("weight", "partitions", "firstOwnerOf")) {
-                cells.add(member.path(count).asText());
-            }
-            if (isMoving) {
-                cells.add(member.path("nextPartitions").asText());
-            }
-            table.row(cells.toArray(String[]::new));
-        }
+    private static void count(RingStatus ring, PrintWriter out) {
+        TextTable table = new TextTable(
+                "node", "region/zone", "weight", "partitions", "first", ring.change() == null ? "" : "next");
+        ring.members().stream()
+                .sorted(Comparator.comparing(RingStatus.Participant::name))
+                .forEach(member -> table.row(
+                        member.name(),
+                        member.region() + "/" + member.zone(),
+                        member.weight(),
+                        member.partitions(),
+                        member.firstOwnerOf(),
+                        Objects.toString(member.nextPartitions(), "")));
         table.print(out);
     }
 
-    private static void list(JsonNode owners, JsonNode next, PrintWriter out) {
+    private static void list(List<List<String>> owners, List<List<String>> next, PrintWriter out) {
         int first = 0;
         for (int partition = 1; partition <= owners.size(); partition++) {
             if (partition == owners.size() || !line(owners, next, partition).equals(line(owners, next, first))) {
@@ -94,16 +84,10 @@ public final class RingCommand extends Subcommand {
         }
     }
 
-    private static String line(JsonNode owners, JsonNode next, int partition) {
-        List<String> currentNames = names(owners.path(partition));
-        List<String> nextNames = names(next.path(partition));
+    private static String line(List<List<String>> owners, List<List<String>> next, int partition) {
+        List<String> currentNames = owners.get(partition);
+        List<String> nextNames = next.isEmpty() ? List.of() : next.get(partition);
         return String.join(" ", currentNames)
                 + (nextNames.isEmpty() || nextNames.equals(currentNames) ? "" : " -> " + String.join(" ", nextNames));
-    }
-
-    private static List<String> names(JsonNode list) {
-        List<String> names = new ArrayList<>();
-        list.forEach(name -> names.add(name.asText()));
-        return names;
     }
 }

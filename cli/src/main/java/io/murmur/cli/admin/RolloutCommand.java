@@ -5,6 +5,7 @@ import io.murmur.cli.admin.RolloutPlan.Phase;
 import io.murmur.cli.admin.RolloutPlan.Pod;
 import io.murmur.cli.admin.RolloutPlan.Zone;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.node.http.api.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -91,10 +92,7 @@ public final class RolloutCommand extends Subcommand {
             case RolloutPlan.Decommission(String node) -> {
                 nodes.change(
                         address(zones.getFirst().pods().getFirst().name()),
-                        AdminHttpClient.JSON
-                                .createObjectNode()
-                                .put("change", "leave")
-                                .put("node", node));
+                        AdminHttpClient.changeRequest("leave").put("node", node));
                 report("decommissioning " + node);
             }
             case RolloutPlan.Restart(String pod, String uid) -> {

@@ -1,5 +1,8 @@
 package io.murmur.cli.admin;
 
+import io.murmur.node.http.api.ChangeStatus;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -137,13 +140,13 @@ final class RolloutPlan {
                 || awaitReady(pods.stream()).or(this::awaitViews).isPresent()) {
             return Optional.empty();
         }
-        ClusterStatus.Change change = cluster.change();
-        if (change != null) {
-            return Optional.of(new Wait(change.description()));
+        ChangeStatus.Running running = cluster.change();
+        if (running != null) {
+            return Optional.of(new Wait(running.change().what()));
         }
         Pod last = zone.pods().getLast();
         if (isInRing(last)) {
-            int replicas = cluster.json().path("replicas").asInt();
+            int replicas = cluster.replicas();
             return Optional.of(
                     nodesInRing().count() > replicas
                             ? new Decommission(last.name())
@@ -208,8 +211,6 @@ final class RolloutPlan {
     private Stream<String> nodesInRing() {
         return cluster == null
                 ? Stream.empty()
-                : cluster.nodes().stream()
-                        .filter(node -> !node.role().equals("none"))
-                        .map(ClusterStatus.NodeStatus::name);
+                : cluster.participants().stream().map(NodeStatus::name);
     }
 }

@@ -2,6 +2,9 @@ package io.murmur.cli.admin;
 
 import io.murmur.cli.common.Subcommand;
 import io.murmur.migration.progress.ByteSizes;
+import io.murmur.node.http.api.ChangeStatus;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -57,26 +60,28 @@ public final class StatusCommand extends Subcommand {
         if (showsSecurity) {
             return checkSecurity(node.security(), out());
         }
-        ClusterStatus status = node.clusterWithProgress();
         PrintWriter out = out();
+        if (json) {
+            out.println(node.get("/cluster").toPrettyString());
+            return 0;
+        }
+        ClusterStatus status = node.clusterWithProgress();
         if (nodeToStop != null) {
             return checkStop(StopSafety.query(node, status), nodeToStop, out);
         }
-        if (json) {
-            out.println(status.json().toPrettyString());
-            return 0;
-        }
-        out.printf(
-                "Cluster '%s' as seen by '%s', ring epoch %d%n",
-                status.cluster(), status.respondingNode(), status.epoch());
-        ClusterStatus.Change change = status.change();
-        if (change != null) {
+
+        out.printf("Cluster '%s' as seen by '%s', ring epoch %d%n", status.cluster(), status.node(), status.epoch());
+        ChangeStatus.Running running = status.change();
+        if (running != null) {
             out.printf(
                     "In progress: %s; %d of %d partitions, waiting for: %s%n",
-                    change.description(), status.done(), status.total(), String.join(", ", change.behind()));
+                    running.change().what(),
+                    status.done(),
+                    status.total(),
+                    String.join(", ", running.behind().stream().sorted().toList()));
         }
-        for (ClusterStatus.NodeStatus nodeInfo : status.nodes()) {
-            if (!nodeInfo.lastFailure().isEmpty()) {
+        for (NodeStatus nodeInfo : status.nodes()) {
+            if (nodeInfo.lastFailure() != null) {
                 out.printf("%s is retrying: %s%n", nodeInfo.name(), nodeInfo.lastFailure());
             }
         }
@@ -94,20 +99,20 @@ public final class StatusCommand extends Subcommand {
                 "epoch",
                 "votes",
                 "id");
-        for (ClusterStatus.NodeStatus nodeInfo : status.nodes()) {
-            boolean isKnown = !nodeInfo.state().equals("unknown");
+        for (NodeStatus nodeInfo : status.nodes()) {
+            NodeStatus.Gossip gossip = nodeInfo.gossip();
             table.row(
                     nodeInfo.name(),
                     nodeInfo.state(),
                     nodeInfo.role(),
                     nodeInfo.address(),
                     nodeInfo.region() + "/" + nodeInfo.zone(),
-                    Integer.toString(nodeInfo.weight()),
-                    Integer.toString(nodeInfo.partitions()),
+                    nodeInfo.weight(),
+                    nodeInfo.partitions(),
                     String.format(Locale.ROOT, "%.1f %%", nodeInfo.share() * 100),
-                    isKnown ? ByteSizes.format(nodeInfo.loadBytes()) : "-",
-                    nodeInfo.isGossiping() ? String.format(Locale.ROOT, "%.1f", nodeInfo.phi()) : "-",
-                    isKnown ? Long.toString(nodeInfo.epoch()) : "-",
+                    gossip == null ? null : ByteSizes.format(gossip.loadBytes()),
+                    gossip == null || !nodeInfo.isGossiping() ? null : String.format(Locale.ROOT, "%.1f", gossip.phi()),
+                    gossip == null ? null : gossip.epoch(),
                     nodeInfo.votes() ? "yes" : "no",
                     nodeInfo.id().substring(0, Math.min(8, nodeInfo.id().length())));
         }

@@ -1,6 +1,8 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
+import io.murmur.node.http.api.SafeToStop;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -34,8 +36,8 @@ final class StopSafety {
     static StopSafety query(AdminHttpClient client, ClusterStatus status) throws IOException, InterruptedException {
         StopSafety safety = new StopSafety(status);
         safety.add(client.safeToStop());
-        for (ClusterStatus.NodeStatus member : safety.members()) {
-            if (member.state().equals("alive") && !member.name().equals(status.respondingNode())) {
+        for (NodeStatus member : status.participants()) {
+            if (member.isAlive() && !member.name().equals(status.node())) {
                 try {
                     safety.add(client.safeToStop(member));
                 } catch (IOException e) {
@@ -46,17 +48,10 @@ final class StopSafety {
         return safety;
     }
 
-    private List<ClusterStatus.NodeStatus> members() {
-        return status.nodes().stream()
-                .filter(node -> !node.role().equals("none"))
-                .toList();
-    }
-
-    private void add(JsonNode view) {
-        for (JsonNode node : view.path("nodes")) {
-            if (!node.path("safe").asBoolean()) {
-                blockers.putIfAbsent(
-                        node.path("id").asText(), node.path("reason").asText());
+    private void add(SafeToStop view) {
+        for (SafeToStop.Verdict node : view.nodes()) {
+            if (!node.safe()) {
+                blockers.putIfAbsent(node.id(), String.valueOf(node.reason()));
             }
         }
     }
@@ -70,12 +65,12 @@ final class StopSafety {
     @Nullable
     String blocker(String node) throws IOException {
         if (status.epoch() == 0) {
-            throw new IOException("'" + status.respondingNode() + "' has no ring yet; specify a member with --http");
+            throw new IOException("'" + status.node() + "' has no ring yet; specify a member with --http");
         }
         // A member can have the same name as a node that has left.
         List<String> ids = status.nodes().stream()
                 .filter(known -> known.name().equals(node) || known.id().equals(node))
-                .map(ClusterStatus.NodeStatus::id)
+                .map(NodeStatus::id)
                 .toList();
         if (ids.isEmpty()) {
             throw new IOException("there is no node '" + node + "'; './murmur status' lists the nodes");
@@ -89,12 +84,12 @@ final class StopSafety {
 
     /** Prints the result for all running members. */
     void print(PrintWriter out) {
-        members().stream()
-                .filter(ClusterStatus.NodeStatus::isGossiping)
+        status.participants().stream()
+                .filter(NodeStatus::isGossiping)
                 .collect(Collectors.groupingBy(
                         member -> blockers.getOrDefault(member.id(), ""),
                         TreeMap::new,
-                        Collectors.mapping(ClusterStatus.NodeStatus::name, Collectors.joining(", "))))
+                        Collectors.mapping(NodeStatus::name, Collectors.joining(", "))))
                 .forEach((reason, names) -> out.println(
                         reason.isEmpty()
                                 ? "Safe to stop, one at a time: " + names

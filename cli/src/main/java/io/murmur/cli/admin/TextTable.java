@@ -3,6 +3,7 @@ package io.murmur.cli.admin;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Prints rows of text in aligned columns. Numeric columns are right-aligned. */
 public final class TextTable {
@@ -17,8 +18,13 @@ public final class TextTable {
         rows.add(this.headers);
     }
 
-    public void row(String... cells) {
-        rows.add(List.of(cells));
+    /** Adds a row. A null cell is shown as "-". */
+    public void row(@Nullable Object... cells) {
+        List<String> row = new ArrayList<>();
+        for (Object cell : cells) {
+            row.add(cell == null ? "-" : cell.toString());
+        }
+        rows.add(row);
     }
 
     public void print(PrintWriter out) {

@@ -1,8 +1,8 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.common.LoginOptions;
 import io.murmur.node.config.Setting;
+import io.murmur.node.http.api.EffectiveConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -48,20 +48,20 @@ final class TokenOptions {
      *
      * @param config the node's {@code /config} response
      */
-    static String readLocalToken(String host, JsonNode config) throws IOException {
-        String node = "node '" + config.path("node").asText() + "'";
-        JsonNode settings = config.path("settings");
+    static String readLocalToken(String host, EffectiveConfig config) throws IOException {
+        String node = "node '" + config.node() + "'";
+
         for (Setting setting : new Setting[] {Setting.HTTP_TOKEN, Setting.HTTP_TOKEN_FILE}) {
-            if (!settings.path(setting.key()).path("value").asText().isEmpty()) {
+            if (!config.setting(setting).value().isEmpty()) {
                 throw new IOException("the token of " + node + " is configured by the setting " + setting.key()
-                        + " (from " + settings.path(setting.key()).path("from").asText() + ")" + REMEDY);
+                        + " (from " + config.setting(setting).from() + ")" + REMEDY);
             }
         }
         if (!isLocal(host)) {
             throw new IOException(
                     "the token of " + node + " is in its data directory on another machine, " + host + REMEDY);
         }
-        return read(Path.of(config.path("data").asText(), FILE));
+        return read(Path.of(config.data(), FILE));
     }
 
     private static boolean isLocal(String host) throws IOException {

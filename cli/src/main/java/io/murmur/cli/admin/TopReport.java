@@ -226,7 +226,7 @@ record TopReport(JsonNode answers) {
                 .limit(rows)
                 .forEach(line -> table.row(Stream.of(columns)
                         .map(column -> escape(column.cell().apply(line)))
-                        .toArray(String[]::new)));
+                        .toArray()));
         StringWriter text = new StringWriter();
         table.print(new PrintWriter(text));
         return text.toString();

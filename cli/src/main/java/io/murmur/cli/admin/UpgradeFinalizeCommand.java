@@ -23,8 +23,7 @@ final class UpgradeFinalizeCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
-        out.println("cluster version "
-                + node.finalizeUpgrade().path("clusterVersion").asInt() + " is finalized");
+        out.println("cluster version " + node.finalizeUpgrade().clusterVersion() + " is finalized");
         out.flush();
         return 0;
     }

@@ -1,15 +1,14 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -26,42 +25,40 @@ final class UpgradeStatusCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
-        print(node.cluster().json(), out);
+        print(node.cluster(), out);
         out.flush();
         return 0;
     }
 
     /** Prints the status, given the response of {@code /cluster}. */
-    static void print(JsonNode cluster, PrintWriter out) throws IOException {
-        int version = cluster.path("clusterVersion").asInt();
+    static void print(ClusterStatus cluster, PrintWriter out) throws IOException {
+        int version = cluster.clusterVersion();
         if (version == 0) {
             throw new IOException("this node has no ring yet; specify a cluster member with --http");
         }
-        List<JsonNode> nodes = StreamSupport.stream(cluster.path("nodes").spliterator(), false)
-                .filter(line -> !line.path("role").asText().equals("none"))
-                .sorted(Comparator.comparing(line -> line.path("name").asText()))
-                .toList();
+        List<NodeStatus> nodes = cluster.participants();
         TextTable table = new TextTable("NAME", "STATE", "RELEASE", "SUPPORTS");
-        for (JsonNode line : nodes) {
+        for (NodeStatus line : nodes) {
+            NodeStatus.Gossip gossip = line.gossip();
             table.row(
-                    line.path("name").asText(),
-                    line.path("state").asText(),
-                    line.path("release").asText("-"),
-                    newest(line) == 0
-                            ? "-"
-                            : new VersionRange(line.path("oldestVersion").asInt(), newest(line)).toString());
+                    line.name(),
+                    line.state(),
+                    gossip == null ? null : gossip.release(),
+                    gossip == null || gossip.newestVersion() == 0
+                            ? null
+                            : new VersionRange(gossip.oldestVersion(), gossip.newestVersion()));
         }
         out.println("cluster version " + version);
         table.print(out);
         out.println(nextStep(version, nodes));
     }
 
-    private static String nextStep(int version, List<JsonNode> nodes) {
+    private static String nextStep(int version, List<NodeStatus> nodes) {
         int target = nodes.stream().mapToInt(UpgradeStatusCommand::newest).max().orElse(version);
         if (target <= version) {
             return "there is no upgrade to finalize";
         }
-        String down = names(nodes, line -> !line.path("state").asText().equals("alive"));
+        String down = names(nodes, line -> !line.isAlive());
         if (!down.isEmpty()) {
             return "next: start or remove " + down;
         }
@@ -71,14 +68,11 @@ final class UpgradeStatusCommand extends Subcommand {
                 : "next: upgrade " + outdated;
     }
 
-    private static int newest(JsonNode line) {
-        return line.path("newestVersion").asInt();
+    private static int newest(NodeStatus line) {
+        return line.gossip() == null ? 0 : line.gossip().newestVersion();
     }
 
-    private static String names(List<JsonNode> nodes, Predicate<JsonNode> filter) {
-        return nodes.stream()
-                .filter(filter)
-                .map(line -> line.path("name").asText())
-                .collect(Collectors.joining(", "));
+    private static String names(List<NodeStatus> nodes, Predicate<NodeStatus> filter) {
+        return nodes.stream().filter(filter).map(NodeStatus::name).collect(Collectors.joining(", "));
     }
 }

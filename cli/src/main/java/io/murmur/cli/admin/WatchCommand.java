@@ -1,6 +1,8 @@
 package io.murmur.cli.admin;
 
 import io.murmur.cli.common.Subcommand;
+import io.murmur.node.http.api.ChangeStatus;
+import io.murmur.node.http.api.ClusterStatus;
 import java.io.IOException;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -24,14 +26,14 @@ public final class WatchCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
         ClusterStatus status = node.cluster();
-        ClusterStatus.Change change = status.change();
-        if (change == null) {
+        ChangeStatus.Running running = status.change();
+        if (running == null) {
             out.printf("no ring change is in progress; ring epoch %d%n", status.epoch());
             out.flush();
             return 0;
         }
-        out.printf("%s (ring epoch %d)%n", change.description(), status.epoch());
+        out.printf("%s (ring epoch %d)%n", running.change().what(), status.epoch());
         out.flush();
-        return new RingChangeProgress(node, out).awaitCompletion(change, status.epoch()) ? 0 : 1;
+        return new RingChangeProgress(node, out).awaitCompletion(running.change(), status.epoch()) ? 0 : 1;
     }
 }

@@ -1,16 +1,17 @@
 package io.murmur.cli.backup;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.Key;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.CacheStatus;
+import io.murmur.node.http.api.SnapshotFiles.TableFile;
 import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -31,7 +32,7 @@ public record Backup(
         String cluster,
         int clusterVersion,
         List<SavedFile> files,
-        ArrayNode caches,
+        List<CacheStatus> caches,
         BackupOwners owners,
         Duration snapshotDuration) {
 
@@ -80,9 +81,9 @@ public record Backup(
     }
 
     private int replicasOf(String cache) {
-        for (JsonNode definition : caches) {
-            if (definition.path("name").asText().equals(cache)) {
-                return definition.path("replicas").asInt();
+        for (CacheStatus definition : caches) {
+            if (definition.name().equals(cache)) {
+                return definition.replicas();
             }
         }
         return Integer.MAX_VALUE;
@@ -93,39 +94,31 @@ public record Backup(
         return files.stream().mapToLong(SavedFile::bytes).sum();
     }
 
+    /** The JSON of a manifest file, without its checksum. */
+    private record Manifest(
+            String backup,
+            String cluster,
+            int clusterVersion,
+            long spreadMillis,
+            List<CacheStatus> caches,
+            List<List<BackupOwners.Owner>> owners,
+            List<TableFile> files) {}
+
     ObjectNode toJson() {
-        ObjectNode json =
-                JsonNodeFactory.instance.objectNode().put("backup", name).put("cluster", cluster);
-        json.put(CLUSTER_VERSION, clusterVersion);
-        json.put("spreadMillis", snapshotDuration.toMillis());
-        json.set("caches", caches);
-        json.set("owners", owners.toJson());
-        ArrayNode entries = json.putArray("files");
-        for (SavedFile file : files) {
-            entries.addObject()
-                    .put("name", file.name())
-                    .put("bytes", file.bytes())
-                    .put("crc32c", Integer.toUnsignedLong(file.checksum()));
-        }
-        return json;
+        List<TableFile> tables = files.stream().map(TableFile::of).toList();
+        return ApiJson.tree(new Manifest(
+                name, cluster, clusterVersion, snapshotDuration.toMillis(), caches, owners.byPartition(), tables));
     }
 
-    static Backup of(JsonNode json) {
-        List<SavedFile> files = new ArrayList<>();
-        for (JsonNode file : json.path("files")) {
-            files.add(
-                    new SavedFile(file.path("name").asText(), file.path("bytes").asLong(), (int)
-                            file.path("crc32c").asLong()));
-        }
-        ArrayNode caches = JsonNodeFactory.instance.arrayNode();
-        json.path("caches").forEach(caches::add);
+    static Backup of(JsonNode json) throws JsonProcessingException {
+        Manifest manifest = ApiJson.read(json, Manifest.class);
         return new Backup(
-                json.path("backup").asText(),
-                json.path("cluster").asText(),
-                json.path(CLUSTER_VERSION).asInt(),
-                files,
-                caches,
-                BackupOwners.of(json.path("owners")),
-                Duration.ofMillis(json.path("spreadMillis").asLong()));
+                manifest.backup(),
+                manifest.cluster(),
+                manifest.clusterVersion(),
+                manifest.files().stream().map(TableFile::saved).toList(),
+                manifest.caches(),
+                new BackupOwners(manifest.owners()),
+                Duration.ofMillis(manifest.spreadMillis()));
     }
 }

@@ -1,11 +1,7 @@
 package io.murmur.cli.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.Slots;
-import java.util.ArrayList;
+import io.murmur.node.http.api.RingStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,44 +17,15 @@ public record BackupOwners(List<List<Owner>> byPartition) {
     /** The node id and region of a partition owner. */
     public record Owner(String node, String region) {}
 
-    /** Parses the response of the {@code /ring} endpoint, which lists owners by their node names. */
-    public static BackupOwners ofRing(JsonNode ring) {
+    /** Converts the response of the {@code /ring} endpoint, which lists owners by their node names. */
+    public static BackupOwners ofRing(RingStatus ring) {
         Map<String, Owner> members = new HashMap<>();
-        for (JsonNode member : ring.path("members")) {
-            members.put(
-                    member.path("name").asText(),
-                    new Owner(member.path("id").asText(), member.path("region").asText()));
-        }
-        List<List<Owner>> partitions = new ArrayList<>();
-        for (JsonNode partition : ring.path("owners")) {
-            List<Owner> owners = new ArrayList<>();
-            partition.forEach(name -> owners.add(members.getOrDefault(name.asText(), new Owner(name.asText(), ""))));
-            partitions.add(owners);
-        }
-        return new BackupOwners(partitions);
-    }
-
-    static BackupOwners of(JsonNode json) {
-        List<List<Owner>> partitions = new ArrayList<>();
-        for (JsonNode partition : json) {
-            List<Owner> owners = new ArrayList<>();
-            partition.forEach(owner -> owners.add(
-                    new Owner(owner.path("node").asText(), owner.path("region").asText())));
-            partitions.add(owners);
-        }
-        return new BackupOwners(partitions);
-    }
-
-    ArrayNode toJson() {
-        ArrayNode json = JsonNodeFactory.instance.arrayNode();
-        for (List<Owner> owners : byPartition) {
-            ArrayNode partition = json.addArray();
-            for (Owner owner : owners) {
-                ObjectNode entry = partition.addObject();
-                entry.put("node", owner.node()).put("region", owner.region());
-            }
-        }
-        return json;
+        ring.members().forEach(member -> members.put(member.name(), new Owner(member.id(), member.region())));
+        return new BackupOwners(ring.owners().stream()
+                .map(names -> names.stream()
+                        .map(name -> members.getOrDefault(name, new Owner(name, "")))
+                        .toList())
+                .toList());
     }
 
     /** Returns the first {@code replicas} owners in each region. */

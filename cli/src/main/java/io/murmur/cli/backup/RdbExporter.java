@@ -13,6 +13,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Database;
 import io.murmur.model.KeyKind;
 import io.murmur.model.ring.Caches;
+import io.murmur.node.http.api.CacheStatus;
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.redis.rdb.DumpException;
@@ -58,7 +59,7 @@ public final class RdbExporter {
     public RdbExporter(Backup backup, BackupSsTables tables, Options options) {
         this.tables = tables;
         this.cells = new BackupCells(tables);
-        this.savedCaches = backup.caches().findValuesAsText("name");
+        this.savedCaches = CacheStatus.names(backup.caches());
         this.options = options;
     }
 

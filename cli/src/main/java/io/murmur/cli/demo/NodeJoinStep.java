@@ -1,6 +1,9 @@
 package io.murmur.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
 import java.io.IOException;
 import java.util.Locale;
 
@@ -75,16 +78,17 @@ final class NodeJoinStep {
 
     private boolean isMember() throws IOException, InterruptedException {
         JsonNode page = cluster.getJson(newNode, "/cluster");
-        if (page != null && page.path("change").isNull()) {
-            for (JsonNode node : page.path("nodes")) {
-                if (node.path("name").asText().equals(LocalCluster.name(newNode))
-                        && node.path("role").asText().equals("member")) {
+        ClusterStatus status = page == null ? null : ApiJson.read(page, ClusterStatus.class);
+        if (status != null && status.change() == null) {
+            for (NodeStatus node : status.nodes()) {
+                if (node.name().equals(LocalCluster.name(newNode))
+                        && node.role().equals("member")) {
                     joinedAfterMillis = (System.nanoTime() - startedNanos) / 1_000_000;
                     ownership = String.format(
                             Locale.ROOT,
                             "%d partitions (%.0f %% of all replicas)",
-                            node.path("partitions").asInt(),
-                            node.path("share").asDouble() * 100);
+                            node.partitions(),
+                            node.share() * 100);
                     stage = Stage.JOINED;
                     return true;
                 }

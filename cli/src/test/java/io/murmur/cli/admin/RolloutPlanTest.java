@@ -17,6 +17,8 @@ import io.murmur.cli.admin.RolloutPlan.Restart;
 import io.murmur.cli.admin.RolloutPlan.Scale;
 import io.murmur.cli.admin.RolloutPlan.Wait;
 import io.murmur.cli.admin.RolloutPlan.Zone;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.ClusterStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -181,7 +183,7 @@ class RolloutPlanTest {
         if (roles.containsValue("leaving")) {
             json.putObject("change").put("what", "a node leaves");
         }
-        ClusterStatus view = phase == DOWN || silent.contains(name) ? null : ClusterStatus.of(json);
+        ClusterStatus view = phase == DOWN || silent.contains(name) ? null : ApiJson.read(json, ClusterStatus.class);
         String stopProblem = unsafe.contains(name) ? "no quorum" : null;
         return new Pod(name, "uid", phase, outdated.contains(name), young.contains(name), view, stopProblem);
     }

@@ -3,10 +3,11 @@ package io.murmur.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.node.http.api.EffectiveConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -30,11 +31,11 @@ class TokenOptionsTest {
         return typed.token;
     }
 
-    private ObjectNode config(String token) {
-        ObjectNode page =
-                AdminHttpClient.JSON.createObjectNode().put("node", "a").put("data", folder.toString());
-        page.putObject("settings").putObject("http.token").put("value", token).put("from", "MURMUR_HTTP_TOKEN");
-        return page;
+    private EffectiveConfig config(String token) {
+        return new EffectiveConfig(
+                "a",
+                folder.toString(),
+                Map.of("http.token", new EffectiveConfig.Value(token, null, "MURMUR_HTTP_TOKEN")));
     }
 
     @Test

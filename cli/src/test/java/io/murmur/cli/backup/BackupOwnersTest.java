@@ -9,6 +9,9 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.CacheStatus;
+import io.murmur.node.http.api.RingStatus;
 import io.murmur.storage.sstable.SavedFile;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +30,7 @@ class BackupOwnersTest {
              "owners": [["a", "b", "d", "e"], ["b", "c", "e", "d"]]}""";
 
     private static BackupOwners owners() throws Exception {
-        return BackupOwners.ofRing(new ObjectMapper().readTree(RING));
+        return BackupOwners.ofRing(ApiJson.read(new ObjectMapper().readTree(RING), RingStatus.class));
     }
 
     @Test
@@ -38,7 +41,6 @@ class BackupOwnersTest {
         assertThat(owners().isOwner("1-a", second, 2)).isFalse();
         assertThat(owners().isOwner("1-d", 0, 1)).isTrue();
         assertThat(owners().isOwner("1-b", 0, 1)).isFalse();
-        assertThat(BackupOwners.of(owners().toJson())).isEqualTo(owners());
     }
 
     @Test
@@ -59,7 +61,7 @@ class BackupOwnersTest {
                 "murmur",
                 ClusterVersion.V5,
                 List.of(),
-                JsonNodeFactory.instance.arrayNode().add(cache),
+                List.of(ApiJson.read(cache, CacheStatus.class)),
                 owners(),
                 Duration.ZERO);
         Key key = RangeTombstone.key("sessions", 0, 1);
@@ -68,5 +70,6 @@ class BackupOwnersTest {
 
         assertThat(backup.isFromReplica(ofFirst, key)).isTrue();
         assertThat(backup.isFromReplica(ofSecond, key)).isFalse();
+        assertThat(Backup.of(backup.toJson())).isEqualTo(backup);
     }
 }

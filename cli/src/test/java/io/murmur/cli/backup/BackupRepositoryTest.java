@@ -3,7 +3,6 @@ package io.murmur.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
@@ -39,7 +38,7 @@ class BackupRepositoryTest {
                 "murmur",
                 4, // older than any version at which a node of this build can run
                 List.of(new SavedFile(file, 2, 0)),
-                JsonNodeFactory.instance.arrayNode(),
+                List.of(),
                 new BackupOwners(List.of()),
                 Duration.ZERO);
     }

@@ -1,6 +1,5 @@
 package io.murmur.node.http;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,7 +17,7 @@ public interface HttpResponder {
      */
     ResponseStream stream(String contentType);
 
-    default void json(JsonNode body) {
+    default void json(Object body) {
         respond(Response.json(body));
     }
 

@@ -1,16 +1,10 @@
 package io.murmur.node.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.google.common.base.Suppliers;
+import io.murmur.node.http.api.ApiJson;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * A complete HTTP response. The body is not copied and must not be modified.
@@ -19,25 +13,18 @@ import java.util.function.Supplier;
  */
 public record Response(HttpResponseStatus status, String contentType, byte[] body, Map<String, String> headers) {
 
-    /** Created lazily, because initializing Jackson would take an eighth of the node's startup time. */
-    private static final Supplier<ObjectWriter> JSON =
-            Suppliers.memoize(() -> new ObjectMapper().writerWithDefaultPrettyPrinter());
-
-    public static Response json(JsonNode body) {
+    /** Creates a 200 response from a record, a map or a tree. */
+    public static Response json(Object body) {
         return json(HttpResponseStatus.OK, body);
     }
 
-    public static Response json(HttpResponseStatus status, JsonNode body) {
-        try {
-            return of(status, "application/json", JSON.get().writeValueAsString(body) + "\n");
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot serialize the response as JSON", e);
-        }
+    public static Response json(HttpResponseStatus status, Object body) {
+        return of(status, "application/json", ApiJson.format(body) + "\n");
     }
 
     /** Creates an error response with the standard body {@code {"error": "..."}}. */
     public static Response error(HttpResponseStatus status, String message) {
-        return json(status, JsonNodeFactory.instance.objectNode().put("error", message));
+        return json(status, Map.of("error", message));
     }
 
     /** Creates a 200 response with a UTF-8 body. */

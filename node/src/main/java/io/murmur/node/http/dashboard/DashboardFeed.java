@@ -12,7 +12,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.http.endpoints.CacheJson;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.CacheStatus;
 import io.murmur.node.http.endpoints.ClusterJson;
 import io.murmur.node.http.endpoints.RepairJson;
 import java.util.HashMap;
@@ -101,12 +102,12 @@ public final class DashboardFeed {
 
     /** Returns the {@code /cluster} JSON, extended with readiness, cache, hint and repair statistics. */
     public ObjectNode state(Snapshot snapshot) {
-        ObjectNode json = cluster.cluster(snapshot.view());
+        ObjectNode json = ApiJson.tree(cluster.cluster(snapshot.view(), false, snapshot.load()));
         Ring ring = snapshot.view().ring();
         json.put("at", snapshot.atMillis());
         json.put("self", self.toString());
         json.put("awaited", snapshot.notReadyReason());
-        json.set("caches", CacheJson.cachesJson(caches, snapshot.usageByCache()));
+        json.set("caches", ApiJson.tree(CacheStatus.of(caches, snapshot.usageByCache())));
         ObjectNode hints = repairs.hints(
                 ring, snapshot.shards().stream().map(ShardSample::hints).toList());
         json.set("hints", hints);
@@ -121,10 +122,6 @@ public final class DashboardFeed {
         for (JsonNode each : json.path("nodes")) {
             ObjectNode line = (ObjectNode) each;
             String id = line.path("id").asText();
-            EndpointLoad localLoad = snapshot.load();
-            if (localLoad != null && id.equals(self.toString())) {
-                ClusterJson.describe(line, localLoad);
-            }
             line.put(
                     "hintsHere",
                     hinted.containsKey(id) ? hinted.get(id).path("hints").asLong() : 0);

@@ -1,8 +1,6 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import io.murmur.engine.EngineShard;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpEndpointGroup;
@@ -10,12 +8,13 @@ import io.murmur.node.http.HttpResponder;
 import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.SnapshotFiles;
 import io.murmur.node.snapshot.Snapshots;
-import io.murmur.storage.sstable.SavedFile;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -98,8 +97,7 @@ final class BackupEndpoints implements HttpEndpointGroup {
     private CompletableFuture<Response> pause(String id) {
         return CompletableFuture.allOf(
                         shards.stream().map(BackupEndpoints::pause).toArray(CompletableFuture<?>[]::new))
-                .thenApply(ignored ->
-                        Response.json(JsonNodeFactory.instance.objectNode().put("paused", id)));
+                .thenApply(ignored -> Response.json(Map.of("paused", id)));
     }
 
     private static CompletableFuture<Void> pause(EngineShard shard) {
@@ -122,19 +120,12 @@ final class BackupEndpoints implements HttpEndpointGroup {
                                         + "' may contain a partial transaction: the nodes took more than "
                                         + MAX_PAUSE.toSeconds()
                                         + " s for their snapshots, or a repair ran in between; retry the backup")
-                        : Response.json(JsonNodeFactory.instance.objectNode().put("resumed", id)));
+                        : Response.json(Map.of("resumed", id)));
     }
 
-    private static Response snapshotResult(Snapshots.SnapshotInfo snapshotResult) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode().put("id", snapshotResult.id());
-        ArrayNode files = json.putArray("files");
-        for (SavedFile file : snapshotResult.files()) {
-            files.addObject()
-                    .put("name", file.name())
-                    .put("bytes", file.bytes())
-                    .put("crc32c", Integer.toUnsignedLong(file.checksum()));
-        }
-        return Response.json(json);
+    private static Response snapshotResult(Snapshots.SnapshotInfo snapshot) {
+        return Response.json(
+                new SnapshotFiles(snapshot.id(), Lists.transform(snapshot.files(), SnapshotFiles.TableFile::of)));
     }
 
     private void end(EndpointRequest request, HttpResponder responder) {
@@ -142,7 +133,7 @@ final class BackupEndpoints implements HttpEndpointGroup {
         responder.respondAsync(CompletableFuture.supplyAsync(
                 () -> {
                     snapshots.release(id);
-                    return Response.json(JsonNodeFactory.instance.objectNode().put("ended", id));
+                    return Response.json(Map.of("ended", id));
                 },
                 httpWorker));
     }

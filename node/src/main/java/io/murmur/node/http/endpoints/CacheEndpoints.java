@@ -2,7 +2,6 @@ package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.engine.EngineShard;
 import io.murmur.inspect.KeyNames;
 import io.murmur.model.CacheSettings;
@@ -14,8 +13,12 @@ import io.murmur.node.http.HttpResponder;
 import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.CacheStatus;
+import io.murmur.node.http.api.RemovalStatus;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -41,12 +44,9 @@ final class CacheEndpoints implements HttpEndpointGroup {
 
     private CompletableFuture<Response> listCaches() {
         return EngineShard.cacheUsage(node.shards()).thenApply(usageByCache -> {
-            ObjectNode json = JsonNodeFactory.instance.objectNode();
-            json.put("node", node.configuration().name());
-            long maxBytes = node.caches().maxBytes();
-            json.put("maxBytes", maxBytes == Long.MAX_VALUE ? null : (Long) maxBytes);
-            json.set("caches", CacheJson.cachesJson(node.caches(), usageByCache));
-            return Response.json(json);
+            Long maxBytes = CacheStatus.nullIfUnlimited(node.caches().maxBytes());
+            List<CacheStatus> caches = CacheStatus.of(node.caches(), usageByCache);
+            return Response.json(new CacheStatus.All(node.configuration().name(), maxBytes, caches));
         });
     }
 
@@ -64,8 +64,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
 
     private CompletableFuture<ObjectNode> cacheJson(CacheSettings cache) {
         return EngineShard.cacheUsage(node.shards())
-                .thenApply(usageByCache -> CacheJson.cacheJson(
-                        node.caches(), cache, usageByCache.getOrDefault(cache.name(), CacheUsage.NONE)));
+                .thenApply(usageByCache -> ApiJson.tree(CacheStatus.of(node.caches(), cache, usageByCache)));
     }
 
     private void change(EndpointRequest request, HttpResponder responder) throws HttpStatusException {
@@ -122,15 +121,14 @@ final class CacheEndpoints implements HttpEndpointGroup {
         responder.json(removal(removal));
     }
 
-    private static ObjectNode removal(PrefixRemovals.Removal removal) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("id", removal.id())
-                .put("cache", removal.cache())
-                .put("removed", removal.removed())
-                .put("partitionsDone", removal.partitionsDone())
-                .put("partitions", removal.partitions())
-                .put("isOver", removal.isFinished())
-                .put("failure", removal.failure());
+    private static RemovalStatus removal(PrefixRemovals.Removal removal) {
+        return new RemovalStatus(
+                removal.id(),
+                removal.cache(),
+                removal.removed(),
+                removal.partitionsDone(),
+                removal.partitions(),
+                removal.isFinished(),
+                removal.failure());
     }
 }

@@ -15,6 +15,9 @@ import io.murmur.node.http.HttpResponder;
 import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.ChangeStatus;
+import io.murmur.node.http.api.RingStatus;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +42,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
                 "/cluster",
                 (request, responder) -> render(
                         responder,
-                        view -> json.cluster(view, node.configuration().isExternalClient(request.remote()))));
+                        view -> json.cluster(view, node.configuration().isExternalClient(request.remote()), null)));
         routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
         routes.post("/ring/changes", this::change);
         routes.post("/ring/recovery", this::recover);
@@ -52,10 +55,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
                 .finalizeUpgrade((ring, rejection) -> response.complete(
                         ring == null
                                 ? Response.error(HttpResponseStatus.CONFLICT, String.valueOf(rejection))
-                                : Response.json(JsonNodeFactory.instance
-                                        .objectNode()
-                                        .put("clusterVersion", ring.version())
-                                        .put("epoch", ring.epoch()))));
+                                : Response.json(new RingStatus.Finalized(ring.version(), ring.epoch()))));
         responder.respondAsync(response);
     }
 
@@ -68,7 +68,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
     }
 
     /** Captures the cluster view on the control loop and renders it on the worker thread. */
-    private void render(HttpResponder responder, Function<ClusterView, ObjectNode> render) {
+    private void render(HttpResponder responder, Function<ClusterView, Object> render) {
         responder.respondAsync(node.engine()
                 .queryCluster(view -> view)
                 .thenApplyAsync(view -> Response.json(render.apply(view)), node.httpWorker()));
@@ -95,7 +95,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         }
         Transition transition = ring.transition();
         ObjectNode started = transition != null && RecoverySteps.isInProgress(ring)
-                ? json.change(ring, transition.change())
+                ? ApiJson.tree(ChangeStatus.of(ring, transition.change()))
                 : JsonNodeFactory.instance.objectNode();
         return Response.json(
                 HttpResponseStatus.ACCEPTED, started.put("started", true).put("epoch", ring.epoch()));
@@ -129,7 +129,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
                 Ring ringWithSubject = ring.member(change.subject()) == null ? before : ring;
                 response.complete(Response.json(
                         HttpResponseStatus.ACCEPTED,
-                        json.change(ringWithSubject, change).put("epoch", ring.epoch())));
+                        new ChangeStatus.Started(ChangeStatus.of(ringWithSubject, change), ring.epoch())));
             }
         });
         return response;

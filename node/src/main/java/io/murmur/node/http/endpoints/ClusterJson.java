@@ -3,6 +3,9 @@ package io.murmur.node.http.endpoints;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
 import com.google.common.net.HostAndPort;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
@@ -16,23 +19,28 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
-import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import io.murmur.node.config.NodeConfiguration;
+import io.murmur.node.http.api.ApiJson;
+import io.murmur.node.http.api.ChangeStatus;
+import io.murmur.node.http.api.ClusterStatus;
+import io.murmur.node.http.api.NodeStatus;
+import io.murmur.node.http.api.RingStatus;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Renders the JSON of {@code /ring}, {@code /ring/{key}}, {@code /cluster} and {@code /gossip}. */
 public final class ClusterJson {
 
-    /** Every value that {@link #state} can return. */
+    /** Every value that {@link #state} can return for a node that gossip knows. */
     static final List<String> STATES = List.of("alive", "suspect", "unreachable", "dead", "stopped", "left");
 
     private final NodeConfiguration configuration;
@@ -43,54 +51,47 @@ public final class ClusterJson {
         this.self = self;
     }
 
-    ObjectNode ring(Ring ring) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("cluster", ring.cluster().toString());
-        json.put("epoch", ring.epoch());
-        json.put("clusterVersion", ring.version());
-        json.put("partitions", ring.partitions());
-        json.put("replicas", ring.replicas());
-        json.set("voters", names(ring, ring.voters()));
-        json.set("change", change(ring));
-        ArrayNode fenced = json.putArray("fenced");
-        ring.fenced()
-                .forEach(node ->
-                        fenced.addObject().put("id", node.id().toString()).put("name", node.name()));
-        ArrayNode members = json.putArray("members");
-        Map<NodeId, Integer> owned = partitionCounts(ring, ring::owners);
-        Map<NodeId, Integer> first = partitionCounts(ring, partition -> ring.owners(partition, 1));
-        Map<NodeId, Integer> next = ring.transition() == null ? Map.of() : partitionCounts(ring, ring::nextOwners);
-        for (Member member : ring.participants()) {
-            ObjectNode line = members.addObject()
-                    .put("id", member.id().toString())
-                    .put("name", member.name())
-                    .put("address", member.address())
-                    .put("region", member.region())
-                    .put("zone", member.zone())
-                    .put("weight", member.weight())
-                    .put("partitions", owned.getOrDefault(member.id(), 0))
-                    .put("firstOwnerOf", first.getOrDefault(member.id(), 0));
-            if (ring.transition() != null) {
-                line.put("nextPartitions", next.getOrDefault(member.id(), 0));
-            }
-        }
-        ArrayNode owners = json.putArray("owners");
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            owners.add(names(ring, ring.owners(partition)));
-        }
-        if (ring.transition() != null) {
-            ArrayNode nextOwners = json.putArray("nextOwners");
-            for (int partition = 0; partition < ring.partitions(); partition++) {
-                nextOwners.add(names(ring, ring.nextOwners(partition)));
-            }
-        }
-        return json;
+    RingStatus ring(Ring ring) {
+        boolean isChanging = ring.transition() != null;
+        Multiset<NodeId> owned = partitionCounts(ring, ring::owners);
+        Multiset<NodeId> first = partitionCounts(ring, partition -> ring.owners(partition, 1));
+        Multiset<NodeId> next = isChanging ? partitionCounts(ring, ring::nextOwners) : null;
+        List<RingStatus.Participant> members = ring.participants().stream()
+                .map(member -> new RingStatus.Participant(
+                        member.id().toString(),
+                        member.name(),
+                        member.address(),
+                        member.region(),
+                        member.zone(),
+                        member.weight(),
+                        owned.count(member.id()),
+                        first.count(member.id()),
+                        next == null ? null : next.count(member.id())))
+                .toList();
+        return new RingStatus(
+                ring.cluster().toString(),
+                ring.epoch(),
+                ring.version(),
+                ring.partitions(),
+                ring.replicas(),
+                names(ring, ring.voters()),
+                change(ring),
+                ring.fenced().stream()
+                        .map(node -> new RingStatus.Fenced(node.id().toString(), node.name()))
+                        .toList(),
+                members,
+                namesByPartition(ring, ring::owners),
+                isChanging ? namesByPartition(ring, ring::nextOwners) : List.of());
     }
 
-    private ArrayNode names(Ring ring, Collection<NodeId> nodes) {
-        ArrayNode names = JsonNodeFactory.instance.arrayNode();
-        nodes.forEach(node -> names.add(name(ring, node)));
-        return names;
+    private static List<List<String>> namesByPartition(Ring ring, IntFunction<List<NodeId>> owners) {
+        return IntStream.range(0, ring.partitions())
+                .mapToObj(partition -> names(ring, owners.apply(partition)))
+                .toList();
+    }
+
+    private static List<String> names(Ring ring, Collection<NodeId> nodes) {
+        return nodes.stream().map(node -> Ring.nameOf(ring, node)).toList();
     }
 
     /**
@@ -99,8 +100,7 @@ public final class ClusterJson {
      * @param replicas the replication factor of the key's cache
      */
     ObjectNode keyLocation(Ring ring, List<EndpointView> endpoints, Key key, int replicas) {
-        Map<NodeId, EndpointView> gossiped = new HashMap<>();
-        endpoints.forEach(view -> gossiped.put(view.state().digest().node(), view));
+        Map<NodeId, EndpointView> gossiped = byNode(endpoints);
         int partition = ring.partitionOf(key.slot());
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("cache", key.cache());
@@ -126,7 +126,7 @@ public final class ClusterJson {
 
     /** Adds a node's identity and liveness state. */
     static void describe(ObjectNode line, Ring ring, NodeId node, @Nullable EndpointView view) {
-        line.put("name", name(ring, node));
+        line.put("name", Ring.nameOf(ring, node));
         line.put("id", node.toString());
         Member member = ring.member(node);
         if (member != null) {
@@ -134,174 +134,143 @@ public final class ClusterJson {
             line.put("zone", member.zone());
             line.put("address", member.address());
         }
-        line.put("state", view == null ? "unknown" : state(view));
+        line.put("state", state(view));
     }
 
-    private static String name(Ring ring, NodeId node) {
-        Member member = ring.member(node);
-        return member == null ? node.toString() : member.name();
-    }
-
-    private @Nullable ObjectNode change(@Nullable Ring ring) {
+    private static ChangeStatus.@Nullable Running change(@Nullable Ring ring) {
         Transition transition = ring == null ? null : ring.transition();
         if (ring == null || transition == null) {
             return null;
         }
-        ObjectNode json = change(ring, transition.change());
-        json.set("synced", names(ring, transition.synced()));
-        json.set("behind", names(ring, RingSteps.pendingNodes(ring)));
-        return json;
-    }
-
-    /** Renders a ring change. {@code ring} must contain the affected nodes, to resolve their names. */
-    ObjectNode change(Ring ring, RingChange change) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("what", RingSteps.describe(ring, change))
-                .put("kind", change.getClass().getSimpleName())
-                .put("subject", change.subject().toString());
+        return new ChangeStatus.Running(
+                ChangeStatus.of(ring, transition.change()),
+                names(ring, transition.synced()),
+                names(ring, RingSteps.pendingNodes(ring)));
     }
 
     /** Counts, for each node, the partitions for which {@code owners} lists it. */
-    private static Map<NodeId, Integer> partitionCounts(Ring ring, IntFunction<List<NodeId>> owners) {
-        Map<NodeId, Integer> partitionCounts = new HashMap<>();
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            owners.apply(partition).forEach(owner -> partitionCounts.merge(owner, 1, Integer::sum));
-        }
-        return partitionCounts;
-    }
-
-    /** Renders all nodes known from the ring or from gossip. */
-    public ObjectNode cluster(ClusterView view) {
-        return cluster(view, false);
-    }
-
-    /** Renders all known nodes, with their external addresses if the client is outside the nodes' network. */
-    ObjectNode cluster(ClusterView view, boolean isExternalClient) {
-        Ring ring = view.ring();
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("cluster", configuration.cluster());
-        json.put("node", configuration.name());
-        json.put("epoch", ring == null ? 0 : ring.epoch());
-        json.put("clusterVersion", ring == null ? 0 : ring.version());
-        json.put("replicas", ring == null ? 0 : ring.replicas());
-        json.set("change", change(ring));
-        json.set("lastChange", ended(view.ended()));
-        Map<NodeId, Member> known = new LinkedHashMap<>();
-        Map<NodeId, EndpointView> gossiped = new LinkedHashMap<>();
-        if (ring != null) {
-            ring.participants().forEach(member -> known.put(member.id(), member));
-        }
-        for (EndpointView endpoint : view.endpoints()) {
-            Member member = endpoint.state().attributes().member();
-            known.putIfAbsent(member.id(), member);
-            gossiped.put(member.id(), endpoint);
-        }
-        Map<NodeId, Integer> owned = ring == null ? Map.of() : partitionCounts(ring, ring::owners);
-        int ownerships = owned.values().stream().mapToInt(Integer::intValue).sum();
-        ArrayNode nodes = json.putArray("nodes");
-        for (Member member : known.values()) {
-            ObjectNode line = nodes.addObject();
-            EndpointView endpoint = gossiped.get(member.id());
-            describe(line, member, endpoint);
-            if (isExternalClient && endpoint != null) {
-                putExternalAddresses(line, endpoint.state().attributes());
-            }
-            int partitions = owned.getOrDefault(member.id(), 0);
-            line.put("role", role(ring, member.id()));
-            line.put("partitions", partitions);
-            line.put("share", ownerships == 0 ? 0 : (double) partitions / ownerships);
-            line.put("votes", ring != null && ring.voters().contains(member.id()));
-            catchUp(line, ring, member.id(), endpoint, view.progress());
-        }
-        return json;
-    }
-
-    private static void putExternalAddresses(ObjectNode line, EndpointAttributes attributes) {
-        ExternalAddress external = attributes.external();
-        if (external == null) {
-            return;
-        }
-        line.put("address", external.applyTo(attributes.member()).address());
-        if (attributes.respPort() != 0) {
-            line.put("resp", external.host() + ":" + external.respPortFor(attributes.respPort()));
-        }
-        if (external.httpPort() != 0) {
-            line.put(
-                    "http",
-                    HostAndPort.fromParts(external.host(), external.httpPort()).toString());
-        }
-    }
-
-    private @Nullable ObjectNode ended(@Nullable EndedRingChange ended) {
-        return ended == null
-                ? null
-                : change(ended.ring(), ended.change())
-                        .put("epoch", ended.epoch())
-                        .put("done", ended.isDone());
+    private static Multiset<NodeId> partitionCounts(Ring ring, IntFunction<List<NodeId>> owners) {
+        Multiset<NodeId> counts = HashMultiset.create();
+        IntStream.range(0, ring.partitions()).mapToObj(owners).forEach(counts::addAll);
+        return counts;
     }
 
     /**
-     * Adds a node's data transfer progress. The total comes from the ring. Progress is exact for the local node; for
+     * Describes all nodes known from the ring or from gossip.
+     *
+     * @param isExternalClient whether the client is outside the nodes' network, and needs their external addresses
+     * @param localLoad replaces the load that this node has gossiped, unless it is null
+     */
+    public ClusterStatus cluster(ClusterView view, boolean isExternalClient, @Nullable EndpointLoad localLoad) {
+        Ring ring = view.ring();
+        Map<NodeId, Member> known = new LinkedHashMap<>();
+        if (ring != null) {
+            ring.participants().forEach(member -> known.put(member.id(), member));
+        }
+        Map<NodeId, EndpointView> gossiped = byNode(view.endpoints());
+        gossiped.forEach((id, endpoint) ->
+                known.putIfAbsent(id, endpoint.state().attributes().member()));
+        Multiset<NodeId> owned = ring == null ? HashMultiset.create() : partitionCounts(ring, ring::owners);
+        List<NodeStatus> nodes = new ArrayList<>();
+        known.forEach((id, member) -> {
+            EndpointView endpoint = gossiped.get(id);
+            ExternalAddress external = isExternalClient && endpoint != null
+                    ? endpoint.state().attributes().external()
+                    : null;
+            Member reachable = endpoint == null || external == null
+                    ? member
+                    : external.applyTo(endpoint.state().attributes().member());
+            nodes.add(new NodeStatus(
+                    member.name(),
+                    id.toString(),
+                    reachable.address(),
+                    member.region(),
+                    member.zone(),
+                    member.weight(),
+                    state(endpoint),
+                    endpoint == null ? null : gossipOf(member, endpoint, external, id.equals(self) ? localLoad : null),
+                    role(ring, id),
+                    owned.count(id),
+                    owned.isEmpty() ? 0 : (double) owned.count(id) / owned.size(),
+                    ring != null && ring.voters().contains(id),
+                    ring == null ? null : catchUp(ring, id, endpoint, view.progress())));
+        });
+        return new ClusterStatus(
+                configuration.cluster(),
+                configuration.name(),
+                ring == null ? 0 : ring.epoch(),
+                ring == null ? 0 : ring.version(),
+                ring == null ? 0 : ring.replicas(),
+                change(ring),
+                ended(view.ended()),
+                nodes);
+    }
+
+    static Map<NodeId, EndpointView> byNode(List<EndpointView> endpoints) {
+        return Maps.uniqueIndex(endpoints, view -> view.state().digest().node());
+    }
+
+    private static ChangeStatus.@Nullable Ended ended(@Nullable EndedRingChange ended) {
+        return ended == null
+                ? null
+                : new ChangeStatus.Ended(ChangeStatus.of(ended.ring(), ended.change()), ended.epoch(), ended.isDone());
+    }
+
+    /**
+     * Returns a node's data transfer progress. The total comes from the ring. Progress is exact for the local node; for
      * other nodes it is the last gossiped value, if they knew of the change by then.
      */
-    private void catchUp(
-            ObjectNode line,
-            @Nullable Ring ring,
-            NodeId node,
-            @Nullable EndpointView gossiped,
-            @Nullable BootstrapProgress progress) {
-        Transition transition = ring == null ? null : ring.transition();
-        List<Integer> moving = ring == null ? List.of() : RingSteps.partitionsToCatchUp(ring, node);
-        if (ring == null || transition == null || moving.isEmpty()) {
-            return;
+    private NodeStatus.@Nullable CatchUp catchUp(
+            Ring ring, NodeId node, @Nullable EndpointView gossiped, @Nullable BootstrapProgress progress) {
+        Transition transition = ring.transition();
+        List<Integer> moving = RingSteps.partitionsToCatchUp(ring, node);
+        if (transition == null || moving.isEmpty()) {
+            return null;
         }
-        int total = moving.size();
-        ObjectNode catchUp = line.putObject("catchUp");
+        Integer done = null;
+        NodeStatus.Retry retry = null;
         if (transition.synced().contains(node)) {
-            catchUp.put("done", total);
+            done = moving.size();
         } else if (progress != null && node.equals(self)) {
-            catchUp.put("done", progress.partitionsDone());
-            catchUp.put("lastFailure", progress.lastFailure());
+            done = progress.partitionsDone();
+            retry = new NodeStatus.Retry(progress.lastFailure());
         } else if (gossiped != null && gossiped.state().digest().ringEpoch() >= ring.ownershipEpoch(moving.get(0))) {
-            catchUp.put(
-                    "done", Math.min(total, gossiped.state().attributes().load().partitionsCaughtUp()));
+            done = Math.min(moving.size(), gossiped.state().attributes().load().partitionsCaughtUp());
         }
-        catchUp.put("inAll", total);
+        return new NodeStatus.CatchUp(done, retry, moving.size());
     }
 
-    private static void describe(ObjectNode line, Member member, @Nullable EndpointView view) {
-        line.put("name", member.name());
-        line.put("id", member.id().toString());
-        line.put("address", member.address());
-        line.put("region", member.region());
-        line.put("zone", member.zone());
-        line.put("weight", member.weight());
-        if (view == null) {
-            line.put("state", "unknown");
-            return;
-        }
+    private static NodeStatus.Gossip gossipOf(
+            Member member, EndpointView view, @Nullable ExternalAddress external, @Nullable EndpointLoad newerLoad) {
         EndpointAttributes attributes = view.state().attributes();
-        line.put("state", state(view));
-        line.put("http", attributes.httpPort() == 0 ? "" : member.host() + ":" + attributes.httpPort());
-        line.put("resp", attributes.respPort() == 0 ? "" : member.host() + ":" + attributes.respPort());
-        describe(line, attributes.load());
-        line.put("phi", view.phi());
-        line.put("epoch", view.state().digest().ringEpoch());
-        line.put("release", attributes.release());
-        line.put("oldestVersion", attributes.versions().oldest());
-        line.put("newestVersion", attributes.versions().newest());
-        line.put("sinceMillis", view.sinceMillis());
+        String http = attributes.httpPort() == 0 ? "" : member.host() + ":" + attributes.httpPort();
+        String resp = attributes.respPort() == 0 ? "" : member.host() + ":" + attributes.respPort();
+        if (external != null && external.httpPort() != 0) {
+            http = HostAndPort.fromParts(external.host(), external.httpPort()).toString();
+        }
+        if (external != null && attributes.respPort() != 0) {
+            resp = external.host() + ":" + external.respPortFor(attributes.respPort());
+        }
+        EndpointLoad load = newerLoad == null ? attributes.load() : newerLoad;
+        return new NodeStatus.Gossip(
+                http,
+                resp,
+                load.storedBytes(),
+                load.requestsPerSecond(),
+                load.p99Micros() / 1e6,
+                load.hints(),
+                view.phi(),
+                view.state().digest().ringEpoch(),
+                attributes.release(),
+                attributes.versions().oldest(),
+                attributes.versions().newest(),
+                view.sinceMillis());
     }
 
-    public static void describe(ObjectNode line, EndpointLoad load) {
-        line.put("loadBytes", load.storedBytes());
-        line.put("requestsPerSecond", load.requestsPerSecond());
-        line.put("p99Seconds", load.p99Micros() / 1e6);
-        line.put("hintsHeld", load.hints());
-    }
-
-    static String state(EndpointView view) {
+    static String state(@Nullable EndpointView view) {
+        if (view == null) {
+            return NodeStatus.UNKNOWN;
+        }
         return switch (view.liveness()) {
             case ALIVE -> "alive";
             case SUSPECT -> "suspect";
@@ -333,7 +302,10 @@ public final class ClusterJson {
         ArrayNode nodes = json.putArray("endpoints");
         for (EndpointView view : endpoints) {
             ObjectNode line = nodes.addObject();
-            describe(line, view.state().attributes().member(), view);
+            Member member = view.state().attributes().member();
+            line.put("name", member.name()).put("id", member.id().toString()).put("address", member.address());
+            line.put("region", member.region()).put("zone", member.zone()).put("weight", member.weight());
+            line.put("state", state(view)).setAll(ApiJson.tree(gossipOf(member, view, null, null)));
             line.put("generation", view.state().digest().generation());
             line.put("heartbeat", view.state().digest().heartbeat());
             line.put("status", view.state().attributes().status().name());

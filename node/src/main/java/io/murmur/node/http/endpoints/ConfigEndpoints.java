@@ -8,7 +8,10 @@ import io.murmur.node.config.Release;
 import io.murmur.node.config.SettingValue;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.EffectiveConfig;
 import io.murmur.redis.server.RespServer;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Serves {@code /config}, the effective settings, and {@code /version}. */
 final class ConfigEndpoints implements HttpEndpointGroup {
@@ -25,22 +28,16 @@ final class ConfigEndpoints implements HttpEndpointGroup {
         routes.get("/version", (request, responder) -> responder.json(version()));
     }
 
-    private ObjectNode config() {
+    private EffectiveConfig config() {
         NodeConfiguration configuration = node.configuration();
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("node", configuration.name());
-        json.put("data", configuration.data().toAbsolutePath().normalize().toString());
-        ObjectNode settings = json.putObject("settings");
+        Map<String, EffectiveConfig.Value> settings = new LinkedHashMap<>();
         for (SettingValue configured : configuration.rawValues()) {
-            ObjectNode line = settings.putObject(configured.setting().key());
-            String effectiveValue = effectiveValue(configured);
-            line.put("value", effectiveValue);
-            if (!effectiveValue.equals(configured.displayValue())) {
-                line.put("said", configured.displayValue());
-            }
-            line.put("from", configured.source());
+            String value = effectiveValue(configured);
+            String said = value.equals(configured.displayValue()) ? null : configured.displayValue();
+            settings.put(configured.setting().key(), new EffectiveConfig.Value(value, said, configured.source()));
         }
-        return json;
+        String data = configuration.data().toAbsolutePath().normalize().toString();
+        return new EffectiveConfig(configuration.name(), data, settings);
     }
 
     /** Returns a setting's effective value, resolving automatic values such as port 0. */

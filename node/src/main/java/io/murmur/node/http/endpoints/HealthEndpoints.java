@@ -1,6 +1,5 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.ring.Member;
@@ -10,7 +9,10 @@ import io.murmur.node.http.HttpEndpoint;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
+import io.murmur.node.http.api.SafeToStop;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -51,20 +53,15 @@ final class HealthEndpoints implements HttpEndpointGroup {
     }
 
     private static Response stopBlockers(Health health) {
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        ArrayNode nodes = body.putArray("nodes");
+        List<SafeToStop.Verdict> nodes = new ArrayList<>();
         Availability availability = health.availability();
         if (availability != null) {
             for (Member member : availability.participants()) {
                 String reason = health.stopBlocker(member.id());
-                nodes.addObject()
-                        .put("name", member.name())
-                        .put("id", member.id().toString())
-                        .put("safe", reason == null)
-                        .put("reason", reason);
+                nodes.add(new SafeToStop.Verdict(member.name(), member.id().toString(), reason == null, reason));
             }
         }
-        return Response.json(body);
+        return Response.json(new SafeToStop(nodes));
     }
 
     private ObjectNode status(String status, @Nullable String reason) {

@@ -1,10 +1,6 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
@@ -14,6 +10,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.http.api.RecoveryPlan;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,27 +30,16 @@ import java.util.stream.Collectors;
  */
 record RecoveryRequest(Set<NodeId> lost, boolean isConfirmed) {
 
-    private static final Set<String> FIELDS = Set.of("regions", "nodes", "confirm");
-    private static final String EXPECTED = "expected a JSON object such as {\"regions\": [\"west\"]}";
+    private static final String EXAMPLE = "such as {\"regions\": [\"west\"]}";
 
     /** Parses a request, resolves its names in {@code ring}, and verifies its confirmation code. */
     static RecoveryRequest read(String json, Ring ring) throws HttpStatusException {
-        JsonNode body;
-        try {
-            body = StrictJson.read(json);
-        } catch (JsonProcessingException e) {
-            throw HttpStatusException.badRequest("invalid JSON; " + EXPECTED);
-        }
-        for (Map.Entry<String, JsonNode> field : body.properties()) {
-            if (!FIELDS.contains(field.getKey())) {
-                throw HttpStatusException.badRequest(
-                        "a recovery takes no \"" + field.getKey() + "\"; it takes regions, nodes and confirm");
-            }
-        }
+        JsonNode body = StrictJson.readObject(json, EXAMPLE);
+        StrictJson.allowFields(body, "a recovery", "regions", "nodes", "confirm");
         Set<NodeId> lost = new TreeSet<>(resolve(body, "regions", ring, Member::region));
         lost.addAll(resolve(body, "nodes", ring, Member::name));
         if (lost.isEmpty()) {
-            throw HttpStatusException.badRequest("name the lost regions or nodes; " + EXPECTED);
+            throw HttpStatusException.badRequest("name the lost regions or nodes; expected a JSON object " + EXAMPLE);
         }
         RecoveryRequest request = new RecoveryRequest(lost, body.has("confirm"));
         if (request.isConfirmed()
@@ -98,25 +84,21 @@ record RecoveryRequest(Set<NodeId> lost, boolean isConfirmed) {
     }
 
     /** Renders what a recovery of {@code ring} would remove, and what may be lost. */
-    ObjectNode dryRun(Ring ring) {
-        ObjectNode json =
-                JsonNodeFactory.instance.objectNode().put("started", false).put("confirm", code());
-        ArrayNode lostNames = json.putArray("lost");
-        ArrayNode survivorNames = json.putArray("survivors");
+    RecoveryPlan dryRun(Ring ring) {
+        List<String> lostNames = new ArrayList<>();
+        List<String> survivorNames = new ArrayList<>();
         ring.participants().stream()
                 .sorted(Comparator.comparing(Member::name))
                 .forEach(member -> (isLost(ring, member.id()) ? lostNames : survivorNames).add(member.name()));
-        json.put("voters", ring.voters().size());
-        json.put("lostVoters", ring.voters().stream().filter(lost::contains).count());
-        Transition transition = ring.transition();
-        if (transition != null && !RecoverySteps.isInProgress(ring)) {
-            json.put("aborts", RingSteps.describe(ring, transition.change()));
-        }
-        json.put("partitions", ring.partitions());
-        ArrayNode caches = json.putArray("caches");
-        ring.caches().values().forEach(cache -> describe(caches.addObject(), ring, cache));
-        describe(caches.addObject(), ring, Caches.locks(ring));
-        return json;
+        List<RecoveryPlan.Loss> losses = new ArrayList<>();
+        ring.caches().values().forEach(cache -> losses.add(loss(ring, cache)));
+        losses.add(loss(ring, Caches.locks(ring)));
+        Transition aborted = RecoverySteps.isInProgress(ring) ? null : ring.transition();
+        String aborts = aborted == null ? "" : RingSteps.describe(ring, aborted.change());
+        int voters = ring.voters().size();
+        long lostVoters = ring.voters().stream().filter(lost::contains).count();
+        return new RecoveryPlan(
+                false, code(), lostNames, survivorNames, voters, lostVoters, aborts, ring.partitions(), losses);
     }
 
     private boolean isLost(Ring ring, NodeId node) {
@@ -124,7 +106,7 @@ record RecoveryRequest(Set<NodeId> lost, boolean isConfirmed) {
     }
 
     /** Counts the partitions of a cache that have lost some, a majority, or all of their replicas. */
-    private void describe(ObjectNode line, Ring ring, CacheSettings cache) {
+    private RecoveryPlan.Loss loss(Ring ring, CacheSettings cache) {
         int some = 0;
         int majority = 0;
         int all = 0;
@@ -135,9 +117,6 @@ record RecoveryRequest(Set<NodeId> lost, boolean isConfirmed) {
             majority += 2 * gone > replicas.size() ? 1 : 0;
             all += gone == replicas.size() ? 1 : 0;
         }
-        line.put("name", cache.name())
-                .put("someLost", some)
-                .put("majorityLost", majority)
-                .put("allLost", all);
+        return new RecoveryPlan.Loss(cache.name(), some, majority, all);
     }
 }

@@ -19,10 +19,10 @@ import io.murmur.model.Clock;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.http.api.RepairStatus;
 import io.murmur.storage.ReplicaStore;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -269,8 +269,7 @@ public final class RepairJson {
 
     ObjectNode partition(Ring ring, List<EndpointView> endpoints, int partition, int shard, PartitionDetails one) {
         LocalPartition local = one.local();
-        Map<NodeId, EndpointView> gossiped = new HashMap<>();
-        endpoints.forEach(view -> gossiped.put(view.state().digest().node(), view));
+        Map<NodeId, EndpointView> gossiped = ClusterJson.byNode(endpoints);
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("partition", partition);
         json.put("firstSlot", ring.firstSlot(partition));
@@ -385,24 +384,22 @@ public final class RepairJson {
 
     // ---- repairs
 
-    ObjectNode repair(RequestedRepairs.Repair repair) {
+    RepairStatus repair(RequestedRepairs.Repair repair) {
         RequestedRepairs.Totals sum = repair.totals();
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("node", name);
-        json.put("id", repair.id());
-        json.put("partitions", repair.partitions());
-        json.put("done", sum.done());
-        json.put("over", sum.done() >= repair.partitions());
-        json.put("completed", sum.completed());
-        json.put("differing", sum.differing());
-        json.put("keysPulled", sum.keysPulled());
-        json.put("keysPushed", sum.keysPushed());
-        ArrayNode incomplete = json.putArray("incomplete");
-        sum.incomplete().forEach((reason, partitions) -> {
-            ObjectNode line = incomplete.addObject();
-            line.put("why", reason);
-            partitions.stream().sorted().forEach(line.putArray("partitions")::add);
-        });
-        return json;
+        List<RepairStatus.Incomplete> incomplete = new ArrayList<>();
+        sum.incomplete()
+                .forEach((reason, partitions) -> incomplete.add(new RepairStatus.Incomplete(
+                        reason, partitions.stream().sorted().toList())));
+        return new RepairStatus(
+                name,
+                repair.id(),
+                repair.partitions(),
+                sum.done(),
+                sum.done() >= repair.partitions(),
+                sum.completed(),
+                sum.differing(),
+                sum.keysPulled(),
+                sum.keysPushed(),
+                incomplete);
     }
 }

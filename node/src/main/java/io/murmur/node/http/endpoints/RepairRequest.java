@@ -7,7 +7,6 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpStatusException;
 import java.util.Collection;
-import java.util.Iterator;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -26,13 +25,7 @@ final class RepairRequest {
     static Collection<Integer> read(String json, Ring ring, NodeId self, Set<String> caches)
             throws HttpStatusException {
         JsonNode body = StrictJson.readObject(json, EXAMPLE);
-        for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
-            String name = names.next();
-            if (!name.equals("partitions") && !name.equals("cache")) {
-                throw HttpStatusException.badRequest(
-                        "a repair takes no \"" + name + "\"; it takes partitions and cache");
-            }
-        }
+        StrictJson.allowFields(body, "a repair", "partitions", "cache");
         if (body.has("cache") && !caches.contains(body.path("cache").asText())) {
             throw HttpStatusException.badRequest(unknownCache(body.path("cache").asText(), caches));
         }

@@ -1,8 +1,7 @@
 package io.murmur.node.http.endpoints;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.engine.ClusterView;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
@@ -12,7 +11,6 @@ import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.Transition;
 import io.murmur.node.http.HttpStatusException;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,19 +42,7 @@ final class RingChangeRequest {
 
     /** Parses and validates a request against {@code ring}, the view's current ring. */
     static RingChange read(String json, ClusterView view, Ring ring) throws HttpStatusException {
-        JsonNode body;
-        try {
-            body = StrictJson.read(json);
-        } catch (JsonProcessingException e) {
-            JsonLocation at = e.getLocation();
-            throw HttpStatusException.badRequest("invalid JSON"
-                    + (at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr())
-                    + "; expected an object such as {\"change\": \"leave\", \"node\": \"b\"}");
-        }
-        if (!body.isObject()) {
-            throw HttpStatusException.badRequest(
-                    "expected a JSON object such as {\"change\": \"leave\", \"node\": \"b\"}");
-        }
+        JsonNode body = StrictJson.readObject(json, "such as {\"change\": \"leave\", \"node\": \"b\"}");
         return new RingChangeRequest(body, view, ring).change();
     }
 
@@ -151,14 +137,7 @@ final class RingChangeRequest {
 
     /** Rejects the request if it has a field other than {@code change} and the given ones, since that may be a typo. */
     private void allowFields(String... fields) throws HttpStatusException {
-        Set<String> known = new TreeSet<>(List.of(fields));
-        for (Iterator<String> names = body.fieldNames(); names.hasNext(); ) {
-            String name = names.next();
-            if (!name.equals("change") && !known.contains(name)) {
-                throw HttpStatusException.badRequest("'" + kind + "' takes no \"" + name + "\""
-                        + (known.isEmpty() ? "" : "; it takes " + String.join(", ", known)));
-            }
-        }
+        StrictJson.allowFields(body.<ObjectNode>deepCopy().without("change"), "'" + kind + "'", fields);
     }
 
     private String text(String field, String meaning) throws HttpStatusException {

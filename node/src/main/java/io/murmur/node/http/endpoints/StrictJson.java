@@ -1,11 +1,14 @@
 package io.murmur.node.http.endpoints;
 
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.murmur.node.http.HttpStatusException;
+import java.util.List;
+import java.util.Map;
 
 /** Parses JSON request bodies. Rejects duplicate fields and trailing content. */
 final class StrictJson {
@@ -17,10 +20,6 @@ final class StrictJson {
 
     private StrictJson() {}
 
-    static JsonNode read(String text) throws JsonProcessingException {
-        return JSON.readTree(text);
-    }
-
     /**
      * Parses a body that must be an object.
      *
@@ -29,13 +28,30 @@ final class StrictJson {
     static JsonNode readObject(String text, String example) throws HttpStatusException {
         JsonNode body;
         try {
-            body = read(text);
+            body = JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw HttpStatusException.badRequest("invalid JSON; expected an object " + example);
+            JsonLocation at = e.getLocation();
+            String where = at == null ? "" : ", at line " + at.getLineNr() + ", column " + at.getColumnNr();
+            throw HttpStatusException.badRequest("invalid JSON" + where + "; expected an object " + example);
         }
         if (!body.isObject()) {
             throw HttpStatusException.badRequest("expected a JSON object " + example);
         }
         return body;
+    }
+
+    /**
+     * Rejects a body that has any other field, since that may be a typo.
+     *
+     * @param request names the request in the error message
+     */
+    static void allowFields(JsonNode body, String request, String... fields) throws HttpStatusException {
+        for (Map.Entry<String, JsonNode> field : body.properties()) {
+            if (!List.of(fields).contains(field.getKey())) {
+                String allowed = String.join(", ", fields).replaceFirst(", (\\w+)$", " and $1");
+                throw HttpStatusException.badRequest(request + " takes no \"" + field.getKey() + "\""
+                        + (allowed.isEmpty() ? "" : "; it takes " + allowed));
+            }
+        }
     }
 }

@@ -1,0 +1,38 @@
+package io.murmur.cli.admin;
+
+import java.io.PrintWriter;
+
+/** Shows how many partitions are done. A terminal gets one line that is updated in place. */
+final class ProgressBar {
+
+    private static final int WIDTH = 30;
+    private static final String ERASE_LINE = "\r\033[2K";
+
+    private final boolean isTerminal = Boolean.getBoolean("murmur.terminal");
+    private final PrintWriter out;
+    private String shown = "";
+
+    ProgressBar(PrintWriter out) {
+        this.out = out;
+    }
+
+    boolean isTerminal() {
+        return isTerminal;
+    }
+
+    /** Prints the bar, followed by {@code details}, unless nothing has changed. */
+    void show(long done, long total, String details) {
+        int filled = total == 0 ? 0 : (int) (done * WIDTH / total);
+        String bar = "#".repeat(filled) + ".".repeat(WIDTH - filled);
+        String line = "[" + bar + "] " + done + " of " + total + " partitions" + details;
+        if (!line.equals(shown)) {
+            out.print(isTerminal ? ERASE_LINE + line : line + System.lineSeparator());
+            out.flush();
+            shown = line;
+        }
+    }
+
+    void erase() {
+        out.print(isTerminal && !shown.isEmpty() ? ERASE_LINE : "");
+    }
+}

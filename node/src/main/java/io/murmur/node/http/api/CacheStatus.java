@@ -1,0 +1,113 @@
+package io.murmur.node.http.api;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.murmur.cache.eviction.CacheUsage;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.KeyEvent;
+import io.murmur.model.ring.Caches;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache's settings and one node's usage statistics. Backup manifests also contain it.
+ *
+ * @param size null if neither the cache nor the node has a size limit
+ */
+public record CacheStatus(
+        String name,
+        int replicas,
+        String read,
+        String write,
+        String durability,
+        @Nullable Double timeToLiveSeconds,
+        String events,
+        long hits,
+        long misses,
+        long expired,
+        @JsonUnwrapped @Nullable Size size) {
+
+    /** The response of {@code /caches}, with the node's limit for all caches together. */
+    public record All(String node, @Nullable Long maxBytes, List<CacheStatus> caches) {}
+
+    /** The size of a cache on one node, and its limits. */
+    public record Size(
+            String eviction,
+            @Nullable Long maxBytes,
+            @Nullable Long maxEntries,
+            @JsonInclude(Include.NON_NULL) @Nullable Long nodeMaxBytes,
+            long bytes,
+            long entries,
+            long evicted,
+            @Nullable Double evictedAgeSeconds,
+            @JsonInclude(Include.NON_NULL) @Nullable Double hitRatioWithHalf,
+            @JsonInclude(Include.NON_NULL) @Nullable Double hitRatioWithTwice) {
+
+        /** Returns the highest used fraction of any limit. */
+        public double utilization() {
+            double ofBytes = Math.max(fraction(bytes, maxBytes), fraction(bytes, nodeMaxBytes));
+            return Math.max(fraction(entries, maxEntries), ofBytes);
+        }
+
+        private static double fraction(long used, @Nullable Long limit) {
+            return limit == null || limit == 0 ? 0 : (double) used / limit;
+        }
+    }
+
+    public CacheStatus {
+        size = size == null || size.eviction().isEmpty() ? null : size;
+    }
+
+    /** Describes all caches. {@code usageByCache} is keyed by cache name and may omit unused caches. */
+    public static List<CacheStatus> of(Caches caches, Map<String, CacheUsage> usageByCache) {
+        return caches.all().stream()
+                .map(cache -> of(caches, cache, usageByCache))
+                .toList();
+    }
+
+    /** Describes one cache. */
+    public static CacheStatus of(Caches caches, CacheSettings cache, Map<String, CacheUsage> usageByCache) {
+        CacheUsage usage = usageByCache.getOrDefault(cache.name(), CacheUsage.NONE);
+        Duration timeToLive = cache.timeToLive();
+        return new CacheStatus(
+                cache.name(),
+                cache.replicas(),
+                cache.readLevel().toString(),
+                cache.writeLevel().toString(),
+                cache.durability().name().toLowerCase(Locale.ROOT),
+                timeToLive == null ? null : timeToLive.toMillis() / 1e3,
+                KeyEvent.letters(cache.events()),
+                usage.hits(),
+                usage.misses(),
+                usage.expired(),
+                caches.isBounded(cache) ? sizeOf(caches, cache.sizeLimit(), usage) : null);
+    }
+
+    private static Size sizeOf(Caches caches, CacheSizeLimit limit, CacheUsage usage) {
+        CacheUsage.Forecast forecast = usage.forecast();
+        return new Size(
+                limit.eviction().name().toLowerCase(Locale.ROOT),
+                nullIfUnlimited(limit.maxBytes()),
+                nullIfUnlimited(limit.maxEntries()),
+                nullIfUnlimited(caches.maxBytes()),
+                usage.bytes(),
+                usage.entries(),
+                usage.evicted(),
+                usage.evictedAgeMillis() == 0 ? null : usage.evictedAgeMillis() / 1e3,
+                forecast.reads() > 0 ? (double) forecast.hitsOfHalf() / forecast.reads() : null,
+                forecast.reads() > 0 ? (double) forecast.hitsOfTwice() / forecast.reads() : null);
+    }
+
+    public static @Nullable Long nullIfUnlimited(long limit) {
+        return limit == Long.MAX_VALUE ? null : limit;
+    }
+
+    public static List<String> names(List<CacheStatus> caches) {
+        return caches.stream().map(CacheStatus::name).toList();
+    }
+}

@@ -1,0 +1,25 @@
+package io.murmur.node.http.api;
+
+import java.util.List;
+
+/**
+ * The response of {@code /repairs/ID}.
+ *
+ * @param done the number of partitions that are completed or incomplete
+ * @param completed the number of partitions whose replicas are now all in sync
+ */
+public record RepairStatus(
+        String node,
+        long id,
+        int partitions,
+        int done,
+        boolean over,
+        int completed,
+        int differing,
+        long keysPulled,
+        long keysPushed,
+        List<Incomplete> incomplete) {
+
+    /** The partitions that could not be repaired for one reason. */
+    public record Incomplete(String why, List<Integer> partitions) {}
+}

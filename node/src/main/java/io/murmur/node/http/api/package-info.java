@@ -1,0 +1,8 @@
+/**
+ * The HTTP responses that a node writes and the command line reads. Each record component is a JSON property of the
+ * same name, so never rename one. {@link io.murmur.node.http.api.ApiJson} converts them.
+ */
+@NullMarked
+package io.murmur.node.http.api;
+
+import org.jspecify.annotations.NullMarked;
