@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction that changes nothing only validates.
  */
-final class CommitPhase {
+final class CommitPhase implements Phase {
 
     private final Transaction transaction;
     private final TransactionCoordinator coordinator;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * absent. After a pass over all functions, the guessed keys are locked in one round trip. The next pass starts at the
  * first function that has used a wrong guess.
  */
-final class ExecutionPhase {
+final class ExecutionPhase implements Phase {
 
     /** Time after which the event loop serves other requests before the next function runs. */
     private static final long MAX_SLICE_NANOS = Duration.ofMillis(5).toNanos();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Replaces the intents of a decided {@link Transaction} with the final values, which also unlocks their keys. Each
  * intent has prepared the ballot for this, so one round trip suffices. Replicas that miss a value get a hint.
  */
-final class ReleasePhase implements Round.Exchange {
+final class ReleasePhase implements Phase, Round.Exchange {
 
     private final Transaction transaction;
     private final TransactionCoordinator coordinator;

@@ -15,6 +15,7 @@ import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -79,9 +80,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     private List<Attempt> waiters = List.of();
     private DecisionRecords.@Nullable Lease record;
-    private @Nullable TransferPhase transfer;
-    private @Nullable CommitPhase commit;
-    private @Nullable ReleasePhase release;
+    private Phase phase;
     private @Nullable Round round;
     private Timer tick;
     private int holders;
@@ -92,6 +91,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     private boolean isWounded;
     private boolean isBlocking;
+
+    /** Whether the attempt has committed or failed. Its transfer or release may continue. */
     private boolean isOver;
 
     Transaction(TransactionCoordinator coordinator, List<TransactionCall<?>> calls, boolean mayTransfer) {
@@ -117,6 +118,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         this.participants = new Participants(context, callId, owner, priority);
         this.locks = new LockPhase(this);
         this.execution = new ExecutionPhase(this, locks, received != null ? received.keys() : List.of());
+        this.phase = execution;
         this.tick = context.timers().after(TICK, this::tick);
         coordinator.groups().onTransactionCreated();
     }
@@ -135,12 +137,20 @@ final class Transaction implements PeerCalls.ReplyHandler {
             record = coordinator.decisions().acquire(batch.calls(), changes.keySet());
         }
         if (record != null && mayTransfer && !waiters.isEmpty() && batch.arePending()) {
-            transfer = TransferPhase.start(this, changes, record, waiters);
+            TransferPhase transfer = TransferPhase.start(this, changes, record, waiters);
+            if (transfer != null) {
+                enter(transfer);
+                return;
+            }
         }
-        if (transfer == null) {
-            commit = new CommitPhase(this, changes, execution.usedKeys(), record);
-            commit.start();
-        }
+        CommitPhase commit = new CommitPhase(this, changes, execution.usedKeys(), record);
+        enter(commit);
+        commit.start();
+    }
+
+    private void enter(Phase next) {
+        Invariants.check(Phase.allows(phase, next), "a transaction went from %s to %s", phase, next);
+        phase = next;
     }
 
     // ---- transfers
@@ -186,7 +196,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     /** Tries the next waiter, or commits. */
     void onTransferRejected() {
-        transfer = null;
+        enter(execution);
         batch.setInDoubt(false);
         waiters = waiters.subList(1, waiters.size());
         commit();
@@ -242,7 +252,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             round.receive(
                     from, replies, contention == Contention.WAITED ? coordinator.contendedKeys()::add : key -> {});
         }
-        if (release != null) {
+        if (phase instanceof ReleasePhase release) {
             release.endIfConfirmed();
         } else if (contention == Contention.WOUNDED && !isWounded) {
             isWounded = true;
@@ -325,7 +335,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
     private void tick() {
         tick = context.timers().after(TICK, this::tick);
         report(Status.PENDING);
-        if (transfer != null) {
+        if (phase instanceof TransferPhase transfer) {
             transfer.tick();
             return;
         }
@@ -335,7 +345,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         if (round != null && !round.isOver()) {
             round.tick();
         }
-        if (release != null) {
+        if (phase instanceof ReleasePhase release) {
             release.tick();
         } else if (!isOver && !batch.isInDoubt()) {
             KeyState silent = silentKey();
@@ -343,7 +353,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 abort(Duration.ZERO);
             } else if (silent != null && (isBlocking || calls().size() > 1 || sender != null)) {
                 awaitPartition(silent.key(), silent.key());
-            } else if (commit == null
+            } else if (phase instanceof ExecutionPhase
                     && !locks.isWaiting()
                     && (batch.isGroup() || ++executionTicks >= MAX_TICKS_OF_RECIPIENT)
                     && context.now() - createdNanos >= maxSharedDelay().toNanos()) {
@@ -453,13 +463,13 @@ final class Transaction implements PeerCalls.ReplyHandler {
         batch.setInDoubt(false);
         execution.cancel();
         report(Status.ABORTED);
-        if (transfer != null) {
+        switch (phase) {
+            case ExecutionPhase ignored ->
+                unlock(locks.hasProposed() ? LockAction.UNLOCK_ALL : LockAction.UNLOCK_UNCHANGED);
             // The recipient may still have to roll back under the locks.
-            close();
-        } else if (commit == null) {
-            unlock(locks.hasProposed() ? LockAction.UNLOCK_ALL : LockAction.UNLOCK_UNCHANGED);
-        } else {
-            commit.rollBack();
+            case TransferPhase ignored -> close();
+            case CommitPhase commit -> commit.rollBack();
+            case ReleasePhase ignored -> throw Invariants.fail("a transaction was released before it was over");
         }
         coordinator.resubmit(List.copyOf(calls()), delay, false);
     }
@@ -502,9 +512,9 @@ final class Transaction implements PeerCalls.ReplyHandler {
     }
 
     /** Replaces the intents, and then closes the transaction. */
-    void release(ReleasePhase phase) {
-        release = phase;
-        phase.start();
+    void release(ReleasePhase release) {
+        enter(release);
+        release.start();
     }
 
     /** Releases the locks without replacing any intent, and closes the transaction. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * ballots again, unless the recipient has rejected them. If the recipient falls silent, the sender stores an abort in
  * the record unless it holds a decision.
  */
-final class TransferPhase {
+final class TransferPhase implements Phase {
 
     private final Transaction transaction;
     private final DecisionRecords.Lease record;
