@@ -153,6 +153,8 @@
     <!-- A JUnit tag expression. By default only untagged tests run; CONTRIBUTING.md lists the tags. -->
     <groups>none()</groups>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <test.reports>${project.build.directory}/surefire-reports</test.reports>
+    <test.timeout>15m</test.timeout>
     <test.jvmArgs/>
     <!-- Tests and their nodes are too short-lived to benefit from the optimizing JIT. -Dtest.jit= enables it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
@@ -748,13 +750,14 @@
             <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc} ${test.hugePages} ${test.jvmArgs}</argLine>
             <useModulePath>false</useModulePath>
             <enableAssertions>true</enableAssertions>
+            <reportsDirectory>${test.reports}</reportsDirectory>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <properties>
               <!-- Fails a hanging test with a timeout. Tests run in a separate thread, because a blocked socket read
                    cannot be interrupted. -->
               <configurationParameters>
-                junit.jupiter.execution.timeout.default = 15 m
+                junit.jupiter.execution.timeout.default = ${test.timeout}
                 junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               </configurationParameters>
             </properties>
@@ -882,7 +885,7 @@
 
   <profiles>
     <profile>
-      <!-- A test that is selected by name runs even if it is tagged, unless it is a soak test. -->
+      <!-- A test that is selected by name runs even if it is tagged, unless its tag is soak or random. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -890,7 +893,7 @@
         </property>
       </activation>
       <properties>
-        <groups>!soak</groups>
+        <groups>!soak &amp; !random</groups>
         <test.gc/>
       </properties>
     </profile>

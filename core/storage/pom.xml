@@ -69,6 +69,11 @@
       <artifactId>murmur-simulation</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-fixtures</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

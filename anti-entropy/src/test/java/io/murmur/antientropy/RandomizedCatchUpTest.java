@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.antientropy.SyncWorld.Running;
 import io.murmur.antientropy.SyncWorld.SyncMutant;
 import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -242,30 +244,30 @@ class RandomizedCatchUpTest {
 
     @Test
     void fetchesEveryMajorityAcknowledgedWrite() {
-        assertNothingLost(1, 40);
+        assertThat(LongStream.rangeClosed(1, 15)
+                        .map(RandomizedCatchUpTest::assertNothingLost)
+                        .sum())
+                .isGreaterThan(150);
     }
 
     @Test
-    @Tag("soak")
+    @Tag("random")
     void losesNothingUnderManySeeds() {
-        assertNothingLost(41, SEEDS);
+        Seeds.runFor(Duration.ofSeconds(10), RandomizedCatchUpTest::assertNothingLost);
     }
 
-    private static void assertNothingLost(int firstSeed, int lastSeed) {
-        int cells = 0;
-        for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            Scenario scenario = new Scenario(seed, SyncMutant.NONE);
-            scenario.run();
+    /** Returns the number of acknowledged writes. */
+    private static int assertNothingLost(long seed) {
+        Scenario scenario = new Scenario(seed, SyncMutant.NONE);
+        scenario.run();
 
-            assertThat(scenario.running.outcome).as("seed %d", seed).isInstanceOf(BootstrapTask.CaughtUp.class);
-            assertThat(scenario.lost()).as("seed %d", seed).isEmpty();
-            assertThat(scenario.sync.world.violations()).as("seed %d", seed).isEmpty();
-            assertThat(scenario.sync.calls(scenario.requester).size())
-                    .as("seed %d", seed)
-                    .isZero();
-            cells += scenario.acknowledged.size();
-        }
-        assertThat(cells).isGreaterThan((lastSeed - firstSeed + 1) * 10);
+        assertThat(scenario.running.outcome).as("seed %d", seed).isInstanceOf(BootstrapTask.CaughtUp.class);
+        assertThat(scenario.lost()).as("seed %d", seed).isEmpty();
+        assertThat(scenario.sync.world.violations()).as("seed %d", seed).isEmpty();
+        assertThat(scenario.sync.calls(scenario.requester).size())
+                .as("seed %d", seed)
+                .isZero();
+        return scenario.acknowledged.size();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Scale;
 import io.murmur.node.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,11 +43,11 @@ class AllKilledTest {
         killAndVerify(1);
     }
 
-    /** The system property {@code murmur.kills} sets the number of kills. */
     @Test
     @Tag("soak")
+    @Tag("scale")
     void everyAcknowledgedWriteIsFoundAfterManyKills() throws Exception {
-        killAndVerify(Integer.getInteger("murmur.kills", 6));
+        killAndVerify(Scale.of(30));
     }
 
     private void killAndVerify(int kills) throws Exception {

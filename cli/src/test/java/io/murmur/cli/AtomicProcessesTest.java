@@ -12,6 +12,7 @@ import io.murmur.client.MurmurException.Effect;
 import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.Processes;
+import io.murmur.fixtures.Scale;
 import io.murmur.node.TestCluster;
 import io.murmur.simulation.register.LinearizabilityCheck;
 import io.murmur.simulation.register.RegisterAction;
@@ -78,8 +79,9 @@ class AtomicProcessesTest {
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void historiesAreLinearizableAfterManyKillsAndPauses() throws Exception {
-        injectFaultsAndCheck(12);
+        injectFaultsAndCheck(Scale.of(60));
     }
 
     private void injectFaultsAndCheck(int faults) throws Exception {

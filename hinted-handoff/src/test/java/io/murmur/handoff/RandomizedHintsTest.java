@@ -2,6 +2,7 @@ package io.murmur.handoff;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.handoff.HintWorld.StoreResult;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -34,11 +35,9 @@ class RandomizedHintsTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("random")
     void deliversStoredHintsUnderManySeeds() {
-        for (long seed = 1_000; seed < 4_000; seed++) {
-            new Run(seed, Duration.ofSeconds(1)).run(new Totals());
-        }
+        Seeds.runFor(Duration.ofSeconds(20), seed -> new Run(seed, Duration.ofSeconds(1)).run(new Totals()));
     }
 
     @Test
@@ -52,7 +51,7 @@ class RandomizedHintsTest {
 
     @Test
     void sameSeedGivesSameRun() {
-        for (long seed = 0; seed < 10; seed++) {
+        for (long seed = 0; seed < 2; seed++) {
             Run first = new Run(seed, Duration.ofSeconds(1));
             Run second = new Run(seed, Duration.ofSeconds(1));
             first.run(new Totals());

@@ -3,6 +3,7 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.Scale;
 import io.murmur.model.Consistency;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
@@ -42,8 +43,9 @@ class FuzzTest {
 
     @Test
     @Tag("soak")
-    void survivesOneMillionMalformedFrames() throws Exception {
-        fuzzAndVerify(1_000_000);
+    @Tag("scale")
+    void survivesManyMalformedFrames() throws Exception {
+        fuzzAndVerify(Scale.of(1_000_000));
     }
 
     private void fuzzAndVerify(int frames) throws Exception {

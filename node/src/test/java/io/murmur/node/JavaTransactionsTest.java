@@ -20,6 +20,7 @@ import io.murmur.client.ScoredMember;
 import io.murmur.client.SortedSetView;
 import io.murmur.client.TransactionContext;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.Scale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -392,8 +393,9 @@ class JavaTransactionsTest {
 
     @Test
     @Tag("soak")
-    void changesALargeCollectionTenThousandTimes() {
-        moveMembers(100_000, 10_000);
+    @Tag("scale")
+    void changesAVeryLargeCollectionManyTimes() {
+        moveMembers(Scale.of(100_000), Scale.of(10_000));
     }
 
     /** Moves the first members of a paged sorted set to a map, one by one. */

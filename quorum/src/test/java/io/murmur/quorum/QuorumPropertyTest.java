@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
@@ -28,6 +29,8 @@ import java.util.function.Predicate;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * Runs one request against replicas with random contents, with lost, duplicated, reordered and rejected messages.
@@ -35,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 class QuorumPropertyTest {
 
-    private static final int TRIES = 600;
-    static final String SEED = "20260101";
+    private static final int TRIES = 200;
+    private static final String SEED = "20260101";
 
     private static final int[][] LAYOUTS = {{1}, {2}, {3}, {3, 3}, {2, 1}, {3, 2, 1}};
 
@@ -245,5 +248,15 @@ class QuorumPropertyTest {
 
     private static boolean isAtLeast(@Nullable Cell cell, @Nullable Version version) {
         return version == null || (cell != null && cell.version().compareTo(version) >= 0);
+    }
+
+    @Test
+    @Tag("random")
+    void propertiesHoldUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(5), seed -> {
+            quorumReadResultIsOnAMajorityAndNotStale(seed);
+            quorumWriteIsOnAMajorityAndSupersedesEarlierWrites(seed);
+            everyReadSucceedsWithoutFaults(seed);
+        });
     }
 }

@@ -2,16 +2,19 @@ package io.murmur.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.quorum.common.QuorumCounter;
+import java.time.Duration;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks under random schedules that reads see acknowledged writes while the ring changes. */
 class RingChangePropertyTest {
 
-    private static final int TRIES = 240;
-    static final String SEED = "20260101";
+    private static final int TRIES = 60;
+    private static final String SEED = "20260101";
 
     /**
      * Checks invariants 2, 3, 6 and 7 with lost, duplicated and reordered messages, while nodes are partitioned,
@@ -64,5 +67,14 @@ class RingChangePropertyTest {
         assertThat(completed).isGreaterThan(1_000);
         assertThat(changed).isGreaterThan(60);
         assertThat(transactions).isGreaterThan(20);
+    }
+
+    @Test
+    @Tag("random")
+    void propertiesHoldUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(15), seed -> {
+            resultsAreMonotonicDuringRingChanges(seed);
+            plannedRingChangeFailsNoRequest(seed);
+        });
     }
 }

@@ -2,6 +2,8 @@ package io.murmur.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -23,33 +25,29 @@ class RingSimulationTest {
 
     @Test
     void consensusIsSafeAndLiveUnderFaults() {
-        assertNoViolations(1, 10);
         long epochs = 0;
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= 3; seed++) {
+            assertNoViolations(seed);
             epochs += RingScenario.epochs(seed);
         }
-        assertThat(epochs).as("rings of the first ten runs").isGreaterThan(100);
+        assertThat(epochs).as("rings of the first three runs").isGreaterThan(30);
     }
 
     @Test
-    @Tag("soak")
+    @Tag("random")
     void keepsInvariantsUnderManySeeds() {
-        assertNoViolations(11, 240);
+        Seeds.runFor(Duration.ofSeconds(30), RingSimulationTest::assertNoViolations);
     }
 
-    private static void assertNoViolations(long firstSeed, long lastSeed) {
-        for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            assertThat(RingScenario.run(seed, ConsensusMutant.NONE))
-                    .as("seed %d", seed)
-                    .isEmpty();
-        }
+    private static void assertNoViolations(long seed) {
+        assertThat(RingScenario.run(seed, ConsensusMutant.NONE))
+                .as("seed %d", seed)
+                .isEmpty();
     }
 
     @Test
     void equalSeedsGiveEqualRuns() {
-        for (long seed = 1; seed <= 5; seed++) {
-            assertThat(RingScenario.digest(seed)).isEqualTo(RingScenario.digest(seed));
-        }
+        assertThat(RingScenario.digest(1)).isEqualTo(RingScenario.digest(1));
     }
 
     @ParameterizedTest

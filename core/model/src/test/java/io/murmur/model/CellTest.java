@@ -2,14 +2,19 @@ package io.murmur.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell.Live;
 import io.murmur.model.Cell.Tombstone;
+import java.time.Duration;
+import java.util.Random;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.RandomGenerator;
 import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import org.junit.jupiter.api.Test;
@@ -87,13 +92,20 @@ class CellTest {
         assertThat(Digest.of(a).equals(Digest.of(b))).isEqualTo(a.equals(b));
     }
 
-    @Property(seed = "8", tries = 20_000)
-    @Tag("soak")
-    void mergePropertiesHoldForManyCells(@ForAll("cells") Cell a, @ForAll("cells") Cell b, @ForAll("cells") Cell c) {
-        mergeIsCommutative(a, b);
-        mergeIsAssociative(a, b, c);
-        cellsAreTotallyOrdered(a, b);
-        digestsAreEqualExactlyWhenCellsAre(a, b);
+    @Example
+    @Tag("random")
+    void mergePropertiesHoldForManyCells() {
+        RandomGenerator<Cell> cells = cells().generator(1000);
+        Seeds.runFor(Duration.ofSeconds(2), seed -> {
+            Random random = new Random(seed);
+            Cell a = cells.next(random).value();
+            Cell b = cells.next(random).value();
+            Cell c = cells.next(random).value();
+            mergeIsCommutative(a, b);
+            mergeIsAssociative(a, b, c);
+            cellsAreTotallyOrdered(a, b);
+            digestsAreEqualExactlyWhenCellsAre(a, b);
+        });
     }
 
     @Property(seed = "7")

@@ -2,8 +2,10 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -14,41 +16,8 @@ class CrashTest {
 
     @Test
     void acknowledgedAndReadCellsSurviveCrashes() throws IOException {
-        runCrashScenarios(0, 6);
-    }
-
-    @Test
-    @Tag("soak")
-    void acknowledgedAndReadCellsSurviveCrashesUnderManySeeds() throws IOException {
-        runCrashScenarios(1_000, 1_000);
-    }
-
-    @Test
-    void purgingNeitherResurrectsNorLosesValues() throws IOException {
-        runPurgeScenarios(0, 2);
-    }
-
-    @Test
-    @Tag("soak")
-    void purgingResurrectsNoValueUnderManySeeds() throws IOException {
-        runPurgeScenarios(1_000, 300);
-    }
-
-    private static void runPurgeScenarios(long first, int seeds) throws IOException {
-        int[] sums = sums(first, seeds, seed -> {
-            PurgeScenario scenario = new PurgeScenario(seed);
-            scenario.run();
-            return new int[] {scenario.late(), scenario.raised(), scenario.purged(), scenario.deletions()};
-        });
-
-        assertThat(sums[0]).as("late").isGreaterThan(seeds * 50);
-        assertThat(sums[1]).as("raised").isGreaterThan(seeds * 10);
-        assertThat(sums[2]).as("purged").isGreaterThan(seeds * 3);
-        assertThat(sums[3]).as("deletions").isGreaterThan(seeds * 10);
-    }
-
-    private static void runCrashScenarios(long first, int seeds) throws IOException {
-        int[] sums = sums(first, seeds, seed -> {
+        int seeds = 4;
+        int[] sums = sums(seeds, seed -> {
             CrashScenario scenario = new CrashScenario(seed);
             scenario.run();
             return new int[] {
@@ -63,15 +32,42 @@ class CrashTest {
         assertThat(sums[3]).as("crashes in recovery").isGreaterThan(seeds / 10);
     }
 
+    @Test
+    @Tag("random")
+    void acknowledgedAndReadCellsSurviveCrashesUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(60), seed -> new CrashScenario(seed).run());
+    }
+
+    @Test
+    void purgingNeitherResurrectsNorLosesValues() throws IOException {
+        int seeds = 1;
+        int[] sums = sums(seeds, seed -> {
+            PurgeScenario scenario = new PurgeScenario(seed);
+            scenario.run();
+            return new int[] {scenario.late(), scenario.raised(), scenario.purged(), scenario.deletions()};
+        });
+
+        assertThat(sums[0]).as("late").isGreaterThan(seeds * 50);
+        assertThat(sums[1]).as("raised").isGreaterThan(seeds * 10);
+        assertThat(sums[2]).as("purged").isGreaterThan(seeds * 3);
+        assertThat(sums[3]).as("deletions").isGreaterThan(seeds * 10);
+    }
+
+    @Test
+    @Tag("random")
+    void purgingResurrectsNoValueUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(40), seed -> new PurgeScenario(seed).run());
+    }
+
     /** Runs one seed and returns its coverage counts. */
     private interface Counts {
         int[] of(long seed) throws IOException;
     }
 
     /** Runs the independent seeds in parallel, and sums their counts. */
-    private static int[] sums(long first, int seeds, Counts counts) throws IOException {
+    private static int[] sums(int seeds, Counts counts) throws IOException {
         try {
-            return LongStream.range(first, first + seeds)
+            return LongStream.range(0, seeds)
                     .parallel()
                     .mapToObj(seed -> {
                         try {

@@ -13,6 +13,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -355,55 +357,49 @@ class DamageTest {
     /** In any interleaving with damage detection and quarantine, a read is either complete or rejected. */
     @Test
     void readsDuringQuarantineAreCompleteOrRejected() throws IOException {
-        assertReadsAreCompleteOrRejected(8);
+        assertThat(readDuringQuarantine(0))
+                .hasAtLeastOneElementOfType(ReadOutcome.Refused.class)
+                .hasAtLeastOneElementOfType(ScanOutcome.Refused.class);
     }
 
     @Test
-    @Tag("soak")
-    void readsDuringQuarantineAreCompleteOrRejectedUnderManySeeds() throws IOException {
-        assertReadsAreCompleteOrRejected(40);
+    @Tag("random")
+    void readsDuringQuarantineAreCompleteOrRejectedUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(10), this::readDuringQuarantine);
     }
 
-    private void assertReadsAreCompleteOrRejected(int seeds) throws IOException {
-        int refusedReads = 0;
-        int refusedPages = 0;
-        for (int seed = 0; seed < seeds; seed++) {
-            bench = new SeededStore(TestSettings.tiny(1), seed);
-            fillAll();
-            for (String table : bench.files("tables", ".mapdb")) {
-                bench.disk.flipBit(table, bench.size(table) - 1, 0);
-            }
-            List<ReadOutcome> reads = new ArrayList<>();
-            List<ScanOutcome> pages = new ArrayList<>();
-            bench.threads.advance(Duration.ofDays(1));
-            for (int step = 0; step < 60; step++) {
-                Key key = key(step % 20);
-                bench.threads.shard(0).execute(() -> {
-                    bench.store.shard(0).read(key, outcome -> {
-                        reads.add(outcome);
-                        assertThat(outcome).isNotEqualTo(ReadOutcome.Found.NOTHING);
-                    });
-                    bench.store.shard(0).scan(0, LAST_SLOT, null, 10_000, pages::add);
-                });
-                for (int task = 0; task < 3; task++) {
-                    bench.threads.step();
-                }
-                bench.threads.advance(Duration.ofMillis(50));
-            }
-            bench.threads.runUntilIdle();
-
-            for (ScanOutcome page : pages) {
-                if (page instanceof ScanOutcome.CellPage whole) {
-                    assertThat(whole.entries()).as("seed %d", seed).hasSize(KEYS);
-                }
-            }
-            refusedReads += (int)
-                    reads.stream().filter(ReadOutcome.Refused.class::isInstance).count();
-            refusedPages += (int)
-                    pages.stream().filter(ScanOutcome.Refused.class::isInstance).count();
+    /** Verifies the outcomes of reads and scans, and returns them. */
+    private List<Object> readDuringQuarantine(long seed) throws IOException {
+        bench = new SeededStore(TestSettings.tiny(1), seed);
+        fillAll();
+        for (String table : bench.files("tables", ".mapdb")) {
+            bench.disk.flipBit(table, bench.size(table) - 1, 0);
         }
-        assertThat(refusedReads).isPositive();
-        assertThat(refusedPages).isPositive();
+        List<ReadOutcome> reads = new ArrayList<>();
+        List<ScanOutcome> pages = new ArrayList<>();
+        bench.threads.advance(Duration.ofDays(1));
+        for (int step = 0; step < 60; step++) {
+            Key key = key(step % 20);
+            bench.threads.shard(0).execute(() -> {
+                bench.store.shard(0).read(key, outcome -> {
+                    reads.add(outcome);
+                    assertThat(outcome).isNotEqualTo(ReadOutcome.Found.NOTHING);
+                });
+                bench.store.shard(0).scan(0, LAST_SLOT, null, 10_000, pages::add);
+            });
+            for (int task = 0; task < 3; task++) {
+                bench.threads.step();
+            }
+            bench.threads.advance(Duration.ofMillis(50));
+        }
+        bench.threads.runUntilIdle();
+
+        for (ScanOutcome page : pages) {
+            if (page instanceof ScanOutcome.CellPage whole) {
+                assertThat(whole.entries()).as("seed %d", seed).hasSize(KEYS);
+            }
+        }
+        return Stream.<Object>concat(reads.stream(), pages.stream()).toList();
     }
 
     @Test

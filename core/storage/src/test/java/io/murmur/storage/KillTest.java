@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Scale;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -41,8 +42,9 @@ class KillTest {
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void losesNoAcknowledgedWriteInManyKills() throws Exception {
-        killRepeatedly(100);
+        killRepeatedly(Scale.of(400));
     }
 
     private void killRepeatedly(int kills) throws Exception {

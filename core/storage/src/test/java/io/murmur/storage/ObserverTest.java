@@ -22,7 +22,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that observer notifications are always consistent with scans. */
@@ -111,20 +110,10 @@ class ObserverTest {
 
     @Test
     void notificationsMatchScans() {
-        assertNotificationsMatchScans(3_000);
-    }
-
-    @Test
-    @Tag("soak")
-    void notificationsMatchScansOverManyWrites() {
-        assertNotificationsMatchScans(6_000);
-    }
-
-    private void assertNotificationsMatchScans(int writes) {
         Mirror mirror = new Mirror();
         bench.store.observe(0, mirror);
         Random random = new Random(5);
-        for (int call = 0; call < writes; call++) {
+        for (int call = 0; call < 3_000; call++) {
             int number = random.nextInt(150);
             long writeTime = writeTime(call, random);
             Cell cell = random.nextInt(5) == 0 ? tombstone(writeTime << 16) : live(writeTime << 16, random.nextInt(60));

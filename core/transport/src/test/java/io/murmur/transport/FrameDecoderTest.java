@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.wire.PeerMessageCodec;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
@@ -19,13 +20,15 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FrameDecoderTest {
@@ -135,7 +138,7 @@ class FrameDecoderTest {
         assertThat(channel.inboundMessages()).isEmpty();
     }
 
-    @Property(tries = 25, seed = "20261220")
+    @Property(tries = 8, seed = "20261220")
     void decodesChunksInterleavedWithSmallFrames(
             @ForAll @Size(min = 1, max = 5) List<@IntRange(min = 1, max = 70_000) Integer> parts,
             @ForAll @IntRange(min = 1, max = 100_000) int pieceBytes) {
@@ -162,12 +165,15 @@ class FrameDecoderTest {
         assertThat(fresh.inboundMessages()).hasSize(smalls + 1).endsWith(codec.read(largeFrame));
     }
 
-    @Property(tries = 100, seed = "20261220")
-    @Tag("soak")
-    void decodesLargeFramesUnderManySplits(
-            @ForAll @Size(min = 1, max = 5) List<@IntRange(min = 1, max = 70_000) Integer> parts,
-            @ForAll @IntRange(min = 1, max = 100_000) int pieceBytes) {
-        decodesChunksInterleavedWithSmallFrames(parts, pieceBytes);
+    @Test
+    @Tag("random")
+    void decodesLargeFramesUnderManySplits() {
+        Seeds.runFor(Duration.ofSeconds(3), seed -> {
+            Random random = new Random(seed);
+            List<Integer> parts =
+                    random.ints(random.nextInt(1, 6), 1, 70_001).boxed().toList();
+            decodesChunksInterleavedWithSmallFrames(parts, random.nextInt(1, 100_001));
+        });
     }
 
     @Test

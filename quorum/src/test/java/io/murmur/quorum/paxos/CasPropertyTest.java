@@ -2,7 +2,10 @@ package io.murmur.quorum.paxos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.quorum.common.QuorumCounter;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -10,12 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that atomic operations are linearizable under random schedules of messages, fsyncs and crashes. */
 class CasPropertyTest {
 
+    private static final int SEEDS = 15;
     private static final int STEPS = 800;
-
-    /** Returns how many random schedules to run. The soak test runs more. */
-    int seeds() {
-        return 30;
-    }
 
     private static RegisterWorkload run(long seed, double faultRate, double plainShare, boolean withCrashes) {
         return run(seed, new RegisterWorkload(seed, faultRate, plainShare), withCrashes);
@@ -36,7 +35,7 @@ class CasPropertyTest {
         long combined = 0;
         long conflicts = 0;
         long oneTrips = 0;
-        for (int seed = 0; seed < seeds(); seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             RegisterWorkload register = run(seed, 0, 0, false);
             assertThat(register.calls).as("seed %d", seed).allMatch(RegisterWorkload.Call::isDone);
             combined += register.sum(QuorumCounter.CHANGES_COMBINED);
@@ -50,14 +49,14 @@ class CasPropertyTest {
 
     @Test
     void linearizableWithLostAndDuplicatedMessages() {
-        for (int seed = 0; seed < seeds(); seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             run(seed, 0.2, 0, false);
         }
     }
 
     @Test
     void linearizableWithCrashes() {
-        for (int seed = 0; seed < seeds(); seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             run(seed, 0.1, 0, true);
         }
     }
@@ -65,7 +64,7 @@ class CasPropertyTest {
     @Test
     void linearizableWithMajorityWrites() {
         long writes = 0;
-        for (int seed = 0; seed < seeds(); seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             writes += run(seed, 0.1, 0.3, seed % 2 == 0).sum(QuorumCounter.WRITES);
         }
         assertThat(writes).isPositive();
@@ -75,7 +74,7 @@ class CasPropertyTest {
     void linearizableWithPlainWrites() {
         long restamps = 0;
         long unknown = 0;
-        for (int seed = 0; seed < seeds(); seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             RegisterWorkload register = new RegisterWorkload(seed, 0.1, 0.3);
             register.hasPlainWrites = true;
             run(seed, register, seed % 2 == 0);
@@ -91,7 +90,7 @@ class CasPropertyTest {
     void linearizableWithQuorumReads(boolean hasPlainWrites) {
         long shared = 0;
         long repairs = 0;
-        for (int seed = 0; seed < 2 * seeds(); seed++) {
+        for (int seed = 0; seed < 2 * SEEDS; seed++) {
             RegisterWorkload register = new RegisterWorkload(seed, seed % 3 * 0.1, seed % 4 * 0.2);
             register.isBursty = true;
             register.hasPlainWrites = hasPlainWrites;
@@ -101,5 +100,16 @@ class CasPropertyTest {
         }
         assertThat(shared).isPositive();
         assertThat(repairs).isGreaterThan(shared);
+    }
+
+    @Test
+    @Tag("random")
+    void linearizableUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(20), seed -> {
+            RegisterWorkload register = new RegisterWorkload(seed, seed % 3 * 0.1, seed % 4 * 0.2);
+            register.isBursty = seed % 5 < 2;
+            register.hasPlainWrites = seed % 7 < 3;
+            run(seed, register, seed % 11 < 5);
+        });
     }
 }

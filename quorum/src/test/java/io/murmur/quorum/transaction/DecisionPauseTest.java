@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.quorum.FaultyNodes;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 class DecisionPauseTest {
 
+    private static final int SEEDS = 40;
     private static final int STEPS = 4000;
     private static final List<Key> KEYS = List.of(Key.of("cache", "{a}1"), Key.of("cache", "{a}2"));
 
@@ -125,11 +128,6 @@ class DecisionPauseTest {
         }
     }
 
-    /** Returns how many random schedules to run. The soak test runs more. */
-    int seeds() {
-        return 40;
-    }
-
     private static int length(Cell.@Nullable Live cell) {
         return cell == null ? 0 : cell.value().length();
     }
@@ -137,12 +135,12 @@ class DecisionPauseTest {
     @Test
     void backupNeverContainsPartialTransaction() {
         int withChanges = 0;
-        for (int seed = 0; seed < seeds(); seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             Backups backups = new Backups(seed, true);
             assertThat(backups.torn).as("seed %d", seed).isZero();
             withChanges += backups.withChanges;
         }
-        assertThat(withChanges).isGreaterThan(2 * seeds());
+        assertThat(withChanges).isGreaterThan(2 * SEEDS);
     }
 
     @Test
@@ -190,5 +188,13 @@ class DecisionPauseTest {
 
         assertThat(Objects.requireNonNull(paused.outcome)).isInstanceOf(CasOutcome.Done.class);
         assertThat(Duration.ofNanos(paused.elapsedNanos)).isBetween(Duration.ofMillis(300), Duration.ofMillis(320));
+    }
+
+    @Test
+    @Tag("random")
+    void backupsAreConsistentUnderManySeeds() {
+        Seeds.runFor(
+                Duration.ofSeconds(5),
+                seed -> assertThat(new Backups(seed, true).torn).isZero());
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionView;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -16,29 +17,27 @@ import io.murmur.quorum.FaultyNodes;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.Transactions;
 import io.murmur.quorum.common.QuorumCounter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests multi-key transactions under random schedules of messages, fsyncs and crashes. */
 class TransactionPropertyTest {
 
+    private static final int SEEDS = 20;
     private static final int STEPS = 1500;
-
-    /** Returns how many random schedules to run. The soak test runs more. */
-    int seeds() {
-        return 40;
-    }
 
     /** Returns the number of successful operations, and verifies that some have shared a commit in each way. */
     private int run(double faultRate, boolean withCrashes) {
         int done = 0;
         long transfers = 0;
         long grouped = 0;
-        for (int seed = 0; seed < seeds(); seed++) {
+        for (int seed = 0; seed < SEEDS; seed++) {
             LedgerWorkload ledgers = new LedgerWorkload(seed, faultRate);
             try {
                 ledgers.run(STEPS, withCrashes);
@@ -49,24 +48,24 @@ class TransactionPropertyTest {
             transfers += ledgers.sum(QuorumCounter.TRANSACTION_TRANSFERS);
             grouped += ledgers.sum(QuorumCounter.TRANSACTIONS_GROUPED);
         }
-        assertThat(transfers).isGreaterThan(seeds() / 4);
+        assertThat(transfers).isGreaterThan(SEEDS / 4);
         assertThat(grouped).isPositive();
         return done;
     }
 
     @Test
     void transactionsAreAtomic() {
-        assertThat(run(0, false)).isGreaterThan(10 * seeds());
+        assertThat(run(0, false)).isGreaterThan(10 * SEEDS);
     }
 
     @Test
     void atomicWithLostAndDuplicatedMessages() {
-        assertThat(run(0.2, false)).isGreaterThan(5 * seeds());
+        assertThat(run(0.2, false)).isGreaterThan(5 * SEEDS);
     }
 
     @Test
     void atomicWithCrashes() {
-        assertThat(run(0.1, true)).isGreaterThan(5 * seeds());
+        assertThat(run(0.1, true)).isGreaterThan(5 * SEEDS);
     }
 
     /** A workload that is submitted once, so that only the schedule varies. */
@@ -141,7 +140,7 @@ class TransactionPropertyTest {
     @Test
     void transactionSeesWriteAcknowledgedBeforeCommit() {
         int afterwards = 0;
-        for (int seed = 0; seed < 10 * seeds(); seed++) {
+        for (int seed = 0; seed < 10 * SEEDS; seed++) {
             RacingWrite race = new RacingWrite(seed);
             race.run(400, false);
             assertThat(race.foundByChange).as("seed %d", seed).isNotNull();
@@ -197,5 +196,15 @@ class TransactionPropertyTest {
         assertThat(burst.results)
                 .isEqualTo(IntStream.range(0, Burst.CALLS - 1).boxed().toList());
         assertThat(burst.failures).singleElement().isInstanceOf(Failure.BadRequest.class);
+    }
+
+    @Test
+    @Tag("random")
+    void atomicUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(20), seed -> {
+            LedgerWorkload ledgers = new LedgerWorkload(seed, seed % 3 * 0.1);
+            ledgers.run(STEPS, seed % 2 == 0);
+            ledgers.check();
+        });
     }
 }

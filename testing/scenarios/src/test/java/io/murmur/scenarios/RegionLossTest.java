@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -239,9 +240,9 @@ class RegionLossTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("random")
     void recoversUnderRandomFaultsWithManySeeds() {
-        LongStream.rangeClosed(3, 200).forEach(RegionLossTest::recoverUnderFaults);
+        Seeds.runFor(Duration.ofSeconds(20), RegionLossTest::recoverUnderFaults);
     }
 
     /** Loses west during a ring change, and runs two recoveries in parallel under message loss and power failures. */

@@ -10,6 +10,7 @@ import io.murmur.datatypes.page.Fallback;
 import io.murmur.datatypes.page.PageDeletion;
 import io.murmur.datatypes.page.PageKeys;
 import io.murmur.datatypes.tree.StoredRoot;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -21,11 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that no collection is damaged by changes at LOCAL_SERIAL in two regions, cuts, or the loss of a region. */
@@ -331,15 +330,10 @@ class RegionalPagesTest {
         assertThat(cluster.audit()).isEmpty();
     }
 
-    static LongStream manySeeds() {
-        return LongStream.range(5, 65);
-    }
-
-    @ParameterizedTest
-    @MethodSource("manySeeds")
-    @Tag("soak")
-    void randomChangesDamageNoCollectionWithManySeeds(long seed) {
-        randomChangesDamageNoCollection(seed);
+    @Test
+    @Tag("random")
+    void randomChangesDamageNoCollectionWithManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(20), this::randomChangesDamageNoCollection);
     }
 
     private static void requireIntact(CasOutcome<?> outcome) {

@@ -17,6 +17,7 @@ import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -39,7 +40,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -88,10 +88,6 @@ class SlowNodesTest {
 
     static Stream<Arguments> partitionedCommands() {
         return commands(PaxosMutants.TRUST_CONNECTION_AFTER_PARTITION);
-    }
-
-    static LongStream manySeeds() {
-        return LongStream.rangeClosed(4, 100);
     }
 
     @ParameterizedTest
@@ -348,11 +344,10 @@ class SlowNodesTest {
                 .containsExactly(increments.stream().mapToInt(List::size).sum());
     }
 
-    @ParameterizedTest
-    @MethodSource("manySeeds")
-    @Tag("soak")
-    void noCommandFailsOnThrottledNodesWithManySeeds(long seed) {
-        noCommandFailsOnThrottledNodes(seed);
+    @Test
+    @Tag("random")
+    void noCommandFailsOnThrottledNodesWithManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(20), this::noCommandFailsOnThrottledNodes);
     }
 
     private void use(Mutant applied) {

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SeedRunnerTest {
@@ -77,16 +76,7 @@ class SeedRunnerTest {
 
     @Test
     void scenariosExerciseAllFaults() {
-        assertAllFaultsAreExercised(20);
-    }
-
-    @Test
-    @Tag("soak")
-    void scenariosExerciseAllFaultsUnderManySeeds() {
-        assertAllFaultsAreExercised(100);
-    }
-
-    private void assertAllFaultsAreExercised(int seeds) {
+        int seeds = 20;
         List<SimulationResult> outcomes = new ArrayList<>();
         for (int seed = 1; seed <= seeds; seed++) {
             outcomes.add(ToyRegister.scenario(ToyRegister.factory(Bug.NONE)).run(seed, Transcript.NONE));

@@ -2,10 +2,12 @@ package io.murmur.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.simulation.ToyRegister.Bug;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,19 +22,19 @@ class ToyClusterTest {
 
     @Test
     void correctProtocolPassesDeterministically() {
-        assertCorrectProtocolPasses(20);
+        assertCorrectProtocolPasses(1, 8);
     }
 
     @Test
-    @Tag("soak")
+    @Tag("random")
     void correctProtocolPassesManySeeds() {
-        assertCorrectProtocolPasses(SEEDS);
+        Seeds.runFor(Duration.ofSeconds(5), seed -> assertCorrectProtocolPasses(seed, seed));
     }
 
-    private void assertCorrectProtocolPasses(int count) {
+    private void assertCorrectProtocolPasses(long first, long last) {
         SeedRunner seeds = new SeedRunner("toy", ToyRegister.scenario(ToyRegister.factory(Bug.NONE)), out);
 
-        int failed = seeds.run(1, count);
+        int failed = seeds.run(first, last);
 
         assertThat(failed).as(printed.toString(StandardCharsets.UTF_8)).isZero();
     }

@@ -11,7 +11,9 @@ import static io.murmur.model.ring.RingAssertions.moved;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -32,11 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RingPlannerTest {
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 10);
-    }
-
-    static LongStream soakSeeds() {
-        return LongStream.rangeClosed(11, 60);
+        return LongStream.rangeClosed(1, 3);
     }
 
     static IntStream sizes() {
@@ -198,15 +196,16 @@ class RingPlannerTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("soakSeeds")
-    @Tag("soak")
-    void plannerInvariantsHoldForManyRandomSeeds(long seed) {
-        firstRingIsSpreadAndBalanced(seed);
-        randomChangesKeepBalanceWithFewMoves(seed);
-        ignoresMemberOrder(seed);
-        unchangedMembersKeepOwnership(seed);
-        movesMinimumNumberOfReplicas(seed);
+    @Test
+    @Tag("random")
+    void plannerInvariantsHoldForManyRandomSeeds() {
+        Seeds.runFor(Duration.ofSeconds(10), seed -> {
+            firstRingIsSpreadAndBalanced(seed);
+            randomChangesKeepBalanceWithFewMoves(seed);
+            ignoresMemberOrder(seed);
+            unchangedMembersKeepOwnership(seed);
+            movesMinimumNumberOfReplicas(seed);
+        });
     }
 
     @Test

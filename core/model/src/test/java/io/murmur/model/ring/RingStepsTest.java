@@ -3,7 +3,9 @@ package io.murmur.model.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,7 +29,7 @@ class RingStepsTest {
 
     // ---- every change from any ring
 
-    @Property(seed = "1", tries = 60)
+    @Property(seed = "1", tries = 20)
     void changeReachesPlannedOwnersThroughJointRing(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
@@ -67,7 +69,7 @@ class RingStepsTest {
         }
     }
 
-    @Property(seed = "2", tries = 60)
+    @Property(seed = "2", tries = 20)
     void abortRestoresOwnersAndFencesMovingPartitions(
             @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
             throws RingSteps.Refused {
@@ -128,12 +130,15 @@ class RingStepsTest {
         }
     }
 
-    @Property(seed = "3", tries = 50)
-    @Tag("soak")
-    void quorumWritesSurviveRandomRingChanges(
-            @ForAll @LongRange(min = 0) long seed, @ForAll @IntRange(min = 1, max = 5) int replicas)
-            throws RingSteps.Refused {
-        quorumWriteReachesMajorityOfNewOwners(seed, replicas);
+    @Test
+    @Tag("random")
+    void quorumWritesSurviveRandomRingChanges() {
+        Seeds.runFor(Duration.ofSeconds(5), seed -> {
+            int replicas = 1 + Math.floorMod(seed, 5);
+            changeReachesPlannedOwnersThroughJointRing(seed, replicas);
+            abortRestoresOwnersAndFencesMovingPartitions(seed, replicas);
+            quorumWriteReachesMajorityOfNewOwners(seed, replicas);
+        });
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static io.murmur.testing.redis.JobDriver.DONE;
 import static io.murmur.testing.redis.JobDriver.ENQUEUED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Scale;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import redis.clients.jedis.Jedis;
 
 /**
  * Drains a backlog of jobs while one node is killed and restarted, and another is later frozen. Every job whose enqueue
- * was acknowledged must run. {@code -Dqueues.jobs} sets the size of the backlog.
+ * was acknowledged must run.
  *
  * <p>BullMQ uses Sentinel mode, and each fault hits the node that it is connected to. The workers of Celery and Sidekiq
  * use the third node: they fetch with {@code BRPOP}, so with any server they lose a job if the connection breaks before
@@ -30,9 +31,10 @@ import redis.clients.jedis.Jedis;
 @Tag("redis")
 @Tag("soak")
 @Timeout(3600)
+@Tag("scale")
 class JobBacklogTest {
 
-    private static final int JOBS = Integer.getInteger("queues.jobs", 100_000);
+    private static final int JOBS = Scale.of(100_000);
     private static final int JOBS_PER_BULK = 250;
     private static final int SOLO_POOL = 0;
     private static final Duration LEASE = Duration.ofSeconds(15);
@@ -104,9 +106,7 @@ class JobBacklogTest {
                     doneBeforeFreeze,
                     runs.values().stream().filter(count -> count > 1).count());
             assertThat(runs.keySet()).isEqualTo(driver.counts(ENQUEUED).keySet());
-            assertThat(doneBeforeFreeze)
-                    .as("jobs done before the freeze; raise queues.jobs")
-                    .isLessThan(JOBS);
+            assertThat(doneBeforeFreeze).as("jobs done before the freeze").isLessThan(JOBS);
         }
     }
 

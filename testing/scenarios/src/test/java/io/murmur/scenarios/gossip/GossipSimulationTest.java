@@ -2,6 +2,7 @@ package io.murmur.scenarios.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.gossip.EndpointView;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.NodeId;
@@ -84,13 +85,14 @@ class GossipSimulationTest {
         assertThat(cluster.falseConvictions() - before).isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {2, 3})
-    @Tag("soak")
-    void largeClustersMeetTheirBoundsUnderMoreSeeds(long seed) {
-        epochReachesHundredNodesWithin10Seconds(seed);
-        hundredNodesDetectCrashWithin15Seconds(seed);
-        lossAndPausesCauseNoFalseConvictions(seed);
+    @Test
+    @Tag("random")
+    void largeClustersMeetTheirBoundsUnderMoreSeeds() {
+        Seeds.runFor(Duration.ofSeconds(10), seed -> {
+            epochReachesHundredNodesWithin10Seconds(seed);
+            hundredNodesDetectCrashWithin15Seconds(seed);
+            lossAndPausesCauseNoFalseConvictions(seed);
+        });
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.murmur.scenarios.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Scale;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -18,11 +19,12 @@ class GossipSoakTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /** Simulates 100 nodes for twelve hours, as two parallel six-hour runs with different seeds. */
+    /** Simulates 100 nodes in two parallel runs with different seeds, at full scale for six hours each. */
     @Test
-    void noFalseConvictionsInTwelveHoursOfLossAndPauses() throws Exception {
+    @Tag("scale")
+    void noFalseConvictionsInHoursOfLossAndPauses() throws Exception {
         List<Callable<Long>> halves = LongStream.rangeClosed(1, 2)
-                .mapToObj(seed -> (Callable<Long>) () -> falseConvictionsInSixHours(seed))
+                .mapToObj(seed -> (Callable<Long>) () -> falseConvictions(seed))
                 .toList();
         try (ExecutorService threads =
                 Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
@@ -35,14 +37,14 @@ class GossipSoakTest {
         }
     }
 
-    private static long falseConvictionsInSixHours(long seed) {
+    private static long falseConvictions(long seed) {
         GossipSimulation cluster = new GossipSimulation(
                 seed, GossipConditions.withoutFaults(100).withLoss(0.01).withPauses(2000, 60));
         cluster.startAll();
         cluster.secondsUntil(cluster::allSeeEachOtherAlive, TIMEOUT);
         cluster.run(Duration.ofMinutes(1));
         long before = cluster.falseConvictions();
-        cluster.run(Duration.ofHours(6));
+        cluster.run(Duration.ofMinutes(Scale.of(360)));
         return cluster.falseConvictions() - before;
     }
 

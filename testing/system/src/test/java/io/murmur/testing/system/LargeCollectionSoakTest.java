@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
+import io.murmur.fixtures.Scale;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,13 +21,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Stores a list of ten million elements and 1 GiB on nodes with 256 MiB of heap. {@code -Delements=N} changes the size;
- * use a multiple of 1,000.
+ * Stores a list on nodes with 256 MiB of heap. At full scale it has ten million elements and 1 GiB.
  */
 @Tag("soak")
+@Tag("scale")
 class LargeCollectionSoakTest {
 
-    private static final int ELEMENTS = Integer.getInteger("elements", 10_000_000);
+    private static final int ELEMENTS = Scale.of(10_000_000);
     private static final int ELEMENT_BYTES = 108;
     private static final long BYTES = (long) ELEMENTS * ELEMENT_BYTES;
     private static final int BATCH = 1000;

@@ -9,6 +9,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
+import io.murmur.fixtures.Scale;
 import io.murmur.testing.system.LockWorker.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,8 +78,9 @@ class LockFaultsTest {
     @Test
     @Tag("soak")
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
-    void limitsHoldForAMillionAcquisitions(@TempDir Path folder) throws Exception {
-        run(folder, 2048, 128, 5000, 1_000_000);
+    @Tag("scale")
+    void limitsHoldForManyAcquisitions(@TempDir Path folder) throws Exception {
+        run(folder, 2048, 128, Scale.of(5000), Scale.of(1_000_000));
     }
 
     /** Repeats all faults until {@code total} acquisitions, with at least {@code step} per worker during each. */

@@ -3,6 +3,7 @@ package io.murmur.testing.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.NodeProcesses;
+import io.murmur.fixtures.Scale;
 import io.murmur.simulation.listappend.ListAppendCheck;
 import io.murmur.simulation.listappend.ListTransaction;
 import io.murmur.simulation.listappend.TransactionGenerator;
@@ -40,8 +41,9 @@ class StrictSerializabilityTest {
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void historyHasNoAnomalyAfterManyKillsAndPauses() throws Exception {
-        injectFaultsAndCheck(30, 1_000);
+        injectFaultsAndCheck(Scale.of(60), 1_000);
     }
 
     /** Waits for {@code commitsPerPhase} commits before, during and after each fault. */

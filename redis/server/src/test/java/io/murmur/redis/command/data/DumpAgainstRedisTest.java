@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.Seeds;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -118,11 +121,10 @@ final class DumpAgainstRedisTest {
         return reply.substring(1, reply.length() - 1);
     }
 
+    @Test
     @Tag("soak")
-    @ParameterizedTest
-    @ValueSource(longs = {2, 3})
-    void dumpAndRestoreInteroperateWithRedisWithMoreSeeds(long seed) throws IOException {
-        dumpAndRestoreInteroperateWithRedis(seed);
+    void dumpAndRestoreInteroperateWithRedisWithMoreSeeds() {
+        Seeds.runFor(Duration.ofSeconds(5), this::dumpAndRestoreInteroperateWithRedis);
     }
 
     @ParameterizedTest

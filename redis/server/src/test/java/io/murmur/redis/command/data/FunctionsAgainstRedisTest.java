@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.Seeds;
 import io.murmur.redis.resp.CommandRequest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,11 +154,10 @@ final class FunctionsAgainstRedisTest {
         };
     }
 
+    @Test
     @Tag("soak")
-    @ParameterizedTest
-    @ValueSource(longs = {2, 3, 4})
-    void repliesMatchRedisWithMoreSeeds(long seed) throws IOException {
-        repliesMatchRedis(seed);
+    void repliesMatchRedisWithMoreSeeds() {
+        Seeds.runFor(Duration.ofSeconds(5), seed -> new FunctionsAgainstRedisTest().repliesMatchRedis(seed));
     }
 
     @ParameterizedTest

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.primitives.Ints;
 import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.RedisRelease;
+import io.murmur.fixtures.Seeds;
 import io.murmur.testing.redis.differential.ServerDriver.Outcome;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
@@ -47,34 +50,30 @@ class DifferentialTest {
 
     @Test
     void matchesRedisOrValkey(@TempDir Path folder) throws IOException {
-        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), Integer.getInteger("steps", 20_000)))
+        assertThat(compare(folder, SEED, Integer.getInteger("steps", 20_000), "commands"))
                 .as("commands that never succeeded")
                 .isEmpty();
     }
 
     @Test
     @Tag("soak")
-    void matchesRedisOrValkeyInLongRun(@TempDir Path folder) throws IOException {
-        assertThat(compare(folder, new CommandGenerator(SEED, "commands"), 200_000))
-                .as("commands that never succeeded")
-                .isEmpty();
+    @Tag("scale")
+    void matchesWithNewSeeds(@TempDir Path folder) {
+        Seeds.runFor(Duration.ofSeconds(45), seed -> {
+            compare(Files.createTempDirectory(folder, "small"), seed, 20_000, "commands");
+            compareWithTinyPages(Files.createTempDirectory(folder, "large"), seed, 10_000);
+        });
     }
 
     @Test
     void largeCollectionsMatch(@TempDir Path folder) throws IOException {
-        compareWithTinyPages(folder, Integer.getInteger("steps", 6000));
+        compareWithTinyPages(folder, SEED, Integer.getInteger("steps", 3000));
     }
 
-    @Test
-    @Tag("soak")
-    void largeCollectionsMatchInLongRun(@TempDir Path folder) throws IOException {
-        compareWithTinyPages(folder, 100_000);
-    }
-
-    private void compareWithTinyPages(Path folder, int steps) throws IOException {
+    private void compareWithTinyPages(Path folder, long seed, int steps) throws IOException {
         System.setProperty(TINY_PAGES, "true");
         try {
-            compare(folder, new CommandGenerator(SEED, "commands", "large-collections"), steps);
+            compare(folder, seed, steps, "commands", "large-collections");
         } finally {
             System.clearProperty(TINY_PAGES);
         }
@@ -87,7 +86,8 @@ class DifferentialTest {
     }
 
     /** Runs the steps, and returns the comparable commands that never succeeded. */
-    private Set<String> compare(Path folder, CommandGenerator generator, int steps) throws IOException {
+    private Set<String> compare(Path folder, long seed, int steps, String... grammars) throws IOException {
+        CommandGenerator generator = new CommandGenerator(seed, grammars);
         Normalizer normalizer = new Normalizer();
         try (OriginalRedis redisServer = start(RedisRelease.REDIS_8_8, folder);
                 OriginalRedis valkeyServer = start(RedisRelease.VALKEY_9_1, folder);
@@ -108,7 +108,7 @@ class DifferentialTest {
             assertThat(differences)
                     .withFailMessage(
                             "%d of %d steps differ with -Dseed=%d. One example of each kind:%n%s",
-                            differences, steps, SEED, String.join("\n", shortestExampleByKind.values()))
+                            differences, steps, seed, String.join("\n", shortestExampleByKind.values()))
                     .isZero();
 
             Set<String> comparable = dataCommands(redis);

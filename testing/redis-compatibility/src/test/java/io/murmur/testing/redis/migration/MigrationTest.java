@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.fixtures.RedisDeployment;
 import io.murmur.fixtures.RedisRelease;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.Scale;
 import io.murmur.node.net.FreePorts;
 import io.murmur.testing.redis.migration.MigrationRun.Target;
 import io.murmur.testsupport.EmbeddedMurmur;
@@ -73,9 +74,10 @@ class MigrationTest {
     @Tag("soak")
     @ParameterizedTest
     @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
+    @Tag("scale")
     void randomCommandsLeaveBothSidesEqualInLongRun(RedisRelease release) throws IOException {
-        RandomCommands.run(release, target, Integer.getInteger("steps", 30_000), "commands");
-        RandomCommands.run(release, target, Integer.getInteger("steps", 30_000) / 3, "commands", "large-collections");
+        RandomCommands.run(release, target, Scale.of(100_000), "commands");
+        RandomCommands.run(release, target, Scale.of(30_000), "commands", "large-collections");
     }
 
     @Test

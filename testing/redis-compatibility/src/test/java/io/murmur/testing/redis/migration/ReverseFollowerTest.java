@@ -12,6 +12,7 @@ import io.murmur.fixtures.KeyspaceSnapshot;
 import io.murmur.fixtures.RedisDeployment;
 import io.murmur.fixtures.RedisRelease;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.Scale;
 import io.murmur.migration.cluster.MurmurDataset;
 import io.murmur.migration.cluster.MurmurTarget;
 import io.murmur.migration.data.DatabaseKey;
@@ -288,9 +289,10 @@ class ReverseFollowerTest {
     @Test
     @Tag("soak")
     @Timeout(900)
-    void followsBusyCollectionsOfAMillionElementsWithoutCopyingThemAgain() throws Exception {
+    @Tag("scale")
+    void followsLargeBusyCollectionsWithoutCopyingThemAgain() throws Exception {
         connectToStandalone();
-        int size = 1_000_000;
+        int size = Scale.of(1_000_000);
         List<byte[]> elements = IntStream.range(0, size)
                 .mapToObj(i -> Integer.toString(i).getBytes(UTF_8))
                 .toList();
