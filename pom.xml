@@ -160,8 +160,6 @@
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <!-- The regular tests take a tenth less CPU time with this collector than with G1. -->
     <test.gc>-XX:+UseSerialGC</test.gc>
-    <!-- .ci/run sets this option, because only some kernels support it. -->
-    <test.hugePages/>
   </properties>
 
   <dependencyManagement>
@@ -747,7 +745,12 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc} ${test.hugePages} ${test.jvmArgs}</argLine>
+            <!-- Huge pages, which only Linux has, save page faults. Bytecode verification is a large part of starting a
+                 JVM. Netty puts each TLS key into a key store in memory, whose password hashing is slow. -->
+            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc}
+              -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off
+              -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+              -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.jvmArgs}</argLine>
             <useModulePath>false</useModulePath>
             <enableAssertions>true</enableAssertions>
             <reportsDirectory>${test.reports}</reportsDirectory>

@@ -26,7 +26,7 @@ jobs:
     env:
       # The directory that setup-java caches. Maven would use /root/.m2 in a container.
       MAVEN_OPTS: -Dmaven.repo.local=/github/home/.m2/repository
-    timeout-minutes: 180
+    timeout-minutes: 360
     strategy:
       fail-fast: false
       matrix:
@@ -47,7 +47,7 @@ jobs:
           java-version: 25
           cache: maven
       - name: Install micromamba, which fetches Redis, Valkey and Helm
-        if: contains(fromJSON('["redis-clients", "faults", "soak-redis", "chart", "release"]'), matrix.stage)
+        if: contains(fromJSON('["redis-clients", "faults", "soak", "soak-redis", "full-scale", "chart", "release"]'), matrix.stage)
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
@@ -58,5 +58,5 @@ jobs:
         with:
           name: ${{ matrix.stage }}
           path: |
-            **/target/surefire-reports
+            target/ci
             **/target/**/*.log

@@ -24,6 +24,7 @@ import io.murmur.cli.demo.DemoCommand;
 import io.murmur.cli.shell.ShellCommand;
 import java.io.PrintWriter;
 import java.security.Security;
+import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,7 +40,23 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "murmur",
         description = "A leaderless, quorum-replicated, durable cache.",
-        subcommands = {
+        footer = {
+            "",
+            "Also available in a source checkout:",
+            "  simulate  Simulate clusters under faults, one run per random seed.",
+            "  bench     Benchmark three local nodes, optionally against Redis.",
+            "",
+            "Try ./murmur demo first. Run ./murmur COMMAND --help for details."
+        })
+public final class Main extends Subcommand {
+
+    /**
+     * How long the JVM caches DNS results. A restarted container often gets a new IP address, and with the JVM's
+     * default, other nodes could not reach it for 30 s.
+     */
+    private static final String DNS_TTL_SECONDS = "1";
+
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
             NodeCommand.class,
             GetCommand.class,
             PutCommand.class,
@@ -68,29 +85,13 @@ import picocli.CommandLine.ParameterException;
             UserCommand.class,
             RolloutCommand.class,
             DemoCommand.class,
-            CommandLine.HelpCommand.class
-        },
-        footer = {
-            "",
-            "Also available in a source checkout:",
-            "  simulate  Simulate clusters under faults, one run per random seed.",
-            "  bench     Benchmark three local nodes, optionally against Redis.",
-            "",
-            "Try ./murmur demo first. Run ./murmur COMMAND --help for details."
-        })
-public final class Main extends Subcommand {
-
-    /**
-     * How long the JVM caches DNS results. A restarted container often gets a new IP address, and with the JVM's
-     * default, other nodes could not reach it for 30 s.
-     */
-    private static final String DNS_TTL_SECONDS = "1";
+            CommandLine.HelpCommand.class);
 
     public static void main(String[] arguments) {
         shortenDnsCacheTtl();
         configureLogging();
         disableLeakDetection();
-        System.exit(commandLine().execute(arguments));
+        System.exit(commandLine(arguments).execute(arguments));
     }
 
     /**
@@ -120,12 +121,30 @@ public final class Main extends Subcommand {
         }
     }
 
-    /** Creates the command line with all subcommands, for use in this or another program. */
-    public static CommandLine commandLine() {
+    /**
+     * Runs a command in this process.
+     *
+     * @return the exit code
+     */
+    public static int run(PrintWriter out, PrintWriter err, String... arguments) {
+        return commandLine(arguments).setOut(out).setErr(err).execute(arguments);
+    }
+
+    /**
+     * Creates the command line. If the arguments start with a subcommand, the other subcommands are omitted, because
+     * inspecting their options delays the start.
+     */
+    public static CommandLine commandLine(String... arguments) {
         CommandLine commandLine = new CommandLine(new Main());
+        List<Class<?>> named = SUBCOMMANDS.stream()
+                .filter(type -> type != CommandLine.HelpCommand.class)
+                .filter(type -> arguments.length > 0
+                        && type.getAnnotation(Command.class).name().equals(arguments[0]))
+                .toList();
+        (named.isEmpty() ? SUBCOMMANDS : named).forEach(commandLine::addSubcommand);
         IParameterExceptionHandler standard = commandLine.getParameterExceptionHandler();
         commandLine.setParameterExceptionHandler(
-                (failure, arguments) -> standard.handleParseException(withoutPasswords(failure), arguments));
+                (failure, words) -> standard.handleParseException(withoutPasswords(failure), words));
         return commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
             PrintWriter err = command.getErr();
             err.println(

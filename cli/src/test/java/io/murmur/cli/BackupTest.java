@@ -47,7 +47,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Tests the {@code backup} commands and the import of Redis RDB files. */
 @Timeout(120)
@@ -68,8 +67,7 @@ class BackupTest {
     private int runCli(String... words) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
-        CommandLine line = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
-        return line.execute(words);
+        return Main.run(new PrintWriter(out), new PrintWriter(err), words);
     }
 
     private int runCli(Node node, String... words) {
@@ -105,6 +103,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("slow")
     void restoresAcknowledgedWritesToClusterOfDifferentSize() throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
         Instant start = Instant.now();
@@ -200,6 +199,7 @@ class BackupTest {
     }
 
     @Test
+    @Tag("slow")
     void backupDuringTransferTransactionsPreservesTotalBalance() throws Exception {
         try (TestCluster cluster = threeNodes(folder);
                 RespClient redis = new RespClient(cluster.node("b").respPort())) {

@@ -141,6 +141,7 @@ class BoundedCacheTest {
     }
 
     @Test
+    @Tag("slow")
     void volatileTtlEvictsOnlyExpiringKeysThenReportsOom() throws Exception {
         try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(100));
                 MurmurClient client = cluster.client();
@@ -261,6 +262,7 @@ class BoundedCacheTest {
     }
 
     @Test
+    @Tag("slow")
     void readEntriesOutliveNewerUnreadEntries() throws Exception {
         try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(WRITTEN));
                 MurmurClient client = cluster.client()) {
@@ -280,6 +282,7 @@ class BoundedCacheTest {
     }
 
     @Test
+    @Tag("slow")
     void nodeSizeLimitIsSharedByCachesAndShownInInfo() throws Exception {
         try (TestCluster cluster =
                 new TestCluster(folder, List.of("a"), Map.of("max-bytes", "64KiB", "caches", "default,locks"))) {

@@ -52,10 +52,10 @@ class BucketBackupTest {
     }
 
     private static int runCli(StringWriter to, String... words) {
-        return Main.commandLine()
-                .setOut(new PrintWriter(to))
-                .setErr(new PrintWriter(to))
-                .execute(Stream.concat(Stream.of("backup"), Stream.of(words)).toArray(String[]::new));
+        return Main.run(
+                new PrintWriter(to),
+                new PrintWriter(to),
+                Stream.concat(Stream.of("backup"), Stream.of(words)).toArray(String[]::new));
     }
 
     private static String http(TestCluster cluster) {

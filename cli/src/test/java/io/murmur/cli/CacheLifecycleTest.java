@@ -60,10 +60,7 @@ class CacheLifecycleTest {
                         Stream.of(words),
                         Stream.of("--http", "127.0.0.1:" + cluster.node("a").httpPort()))
                 .toArray(String[]::new);
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(all);
+        int exitCode = Main.run(new PrintWriter(output), new PrintWriter(output), all);
         return exitCode + ": " + output;
     }
 

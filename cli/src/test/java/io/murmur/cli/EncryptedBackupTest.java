@@ -75,6 +75,7 @@ class EncryptedBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void encryptsIncrementallyAndRejectsWrongKeysAndChangedFiles() throws Exception {
         Path backups = folder.resolve("backups");
         String at = backups + newKey("key");

@@ -33,7 +33,7 @@ class HealthTest {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
         String command = "status --http 127.0.0.1:" + node.httpPort() + " " + options;
-        return Main.commandLine().setOut(writer).setErr(writer).execute(command.split(" ")) + " " + output;
+        return Main.run(writer, writer, command.split(" ")) + " " + output;
     }
 
     @Test
@@ -72,6 +72,7 @@ class HealthTest {
     }
 
     @Test
+    @Tag("slow")
     void memberMustAnswerItsPeersButNeedsNoHttpPort(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node a = cluster.node("a");

@@ -35,7 +35,7 @@ class HelpTest {
         PrintStream captured = new PrintStream(warnings, true, UTF_8);
         System.setErr(captured);
         try {
-            assertThat(Main.commandLine().setOut(new PrintWriter(out)).execute(arguments))
+            assertThat(Main.commandLine(arguments).setOut(new PrintWriter(out)).execute(arguments))
                     .isZero();
         } finally {
             System.setErr(original);

@@ -217,10 +217,7 @@ class HttpSecurityTest {
         all[1] = "--http";
         all[2] = address();
         System.arraycopy(arguments, 0, all, 3, arguments.length);
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(all);
+        int exitCode = Main.run(new PrintWriter(out, true), new PrintWriter(err, true), all);
         return new CommandResult(exitCode, out.toString(), err.toString());
     }
 

@@ -108,6 +108,7 @@ class LargeCollectionBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void restoresIndependentCopiesOfAllTypes() throws Exception {
         assertRestoresAllTypes(folder.toString());
     }
@@ -139,6 +140,7 @@ class LargeCollectionBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void backupDuringPushesContainsPrefixOfList() throws Exception {
         int length = 0;
         while (length < 20) {
@@ -389,10 +391,10 @@ class LargeCollectionBackupTest {
 
     private String murmur(String... words) {
         StringWriter output = new StringWriter();
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(Stream.concat(Stream.of(words), Stream.of("--http=127.0.0.1:" + node.httpPort()))
+        int exitCode = Main.run(
+                new PrintWriter(output),
+                new PrintWriter(output),
+                Stream.concat(Stream.of(words), Stream.of("--http=127.0.0.1:" + node.httpPort()))
                         .toArray(String[]::new));
         assertThat(exitCode).as("%s", output).isZero();
         return output.toString();

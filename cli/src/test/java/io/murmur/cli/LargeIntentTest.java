@@ -102,10 +102,10 @@ class LargeIntentTest {
 
     private static void murmur(Node node, String... words) {
         StringWriter output = new StringWriter();
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(Stream.concat(Stream.of(words), Stream.of("--http=127.0.0.1:" + node.httpPort()))
+        int exitCode = Main.run(
+                new PrintWriter(output),
+                new PrintWriter(output),
+                Stream.concat(Stream.of(words), Stream.of("--http=127.0.0.1:" + node.httpPort()))
                         .toArray(String[]::new));
         assertThat(exitCode).as("%s", output).isZero();
     }

@@ -17,7 +17,7 @@ class MigrateOptionsTest {
     })
     void rejectsOptionsWithoutShowingThePassword(String options, String expected) {
         StringWriter err = new StringWriter();
-        assertThat(Main.commandLine().setErr(new PrintWriter(err)).execute(("migrate " + options).split(" ")))
+        assertThat(Main.commandLine("migrate").setErr(new PrintWriter(err)).execute(("migrate " + options).split(" ")))
                 .isEqualTo(2);
         assertThat(err.toString()).contains(expected).doesNotContain("hunter2");
     }

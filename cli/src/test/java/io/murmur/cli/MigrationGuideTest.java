@@ -59,8 +59,7 @@ class MigrationGuideTest {
             }
             arguments.addAll(List.of("--state", folder.resolve("state").toString()));
             PrintWriter writer = new PrintWriter(output, true);
-            exitCode = new FutureTask<>(
-                    () -> Main.commandLine().setOut(writer).setErr(writer).execute(arguments.toArray(String[]::new)));
+            exitCode = new FutureTask<>(() -> Main.run(writer, writer, arguments.toArray(String[]::new)));
             runs.add(this);
             thread = Thread.ofPlatform().daemon().start(exitCode);
         }

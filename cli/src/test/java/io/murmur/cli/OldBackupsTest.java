@@ -218,10 +218,7 @@ class OldBackupsTest {
 
     private static void murmur(String... words) {
         StringWriter output = new StringWriter();
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(words);
+        int exitCode = Main.run(new PrintWriter(output), new PrintWriter(output), words);
         assertThat(exitCode).as("%s", output).isZero();
     }
 }

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** Tests the cluster administration commands and their HTTP endpoints against in-process nodes. */
 class OperatorTest {
@@ -47,11 +46,10 @@ class OperatorTest {
 
     /** Runs a CLI command and returns its exit code. */
     private int runCli(Node node, String... words) {
-        CommandLine line = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         String[] all = Arrays.copyOf(words, words.length + 2);
         all[words.length] = "--http";
         all[words.length + 1] = "127.0.0.1:" + node.httpPort();
-        return line.execute(all);
+        return Main.run(new PrintWriter(out), new PrintWriter(err), all);
     }
 
     /** Reads the ring from the control loop, as the endpoints do. Other threads may see a completed change later. */

@@ -114,7 +114,7 @@ class RecoverTest {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
         String command = "recover " + options + " --http 127.0.0.1:" + node.httpPort();
-        int actual = Main.commandLine().setOut(writer).setErr(writer).execute(command.split(" "));
+        int actual = Main.run(writer, writer, command.split(" "));
         assertThat(actual).as("%s", output).isEqualTo(exitCode);
         return output.toString();
     }

@@ -40,7 +40,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 /** Tests the HTTP endpoints and CLI commands that inspect hints, compare replicas and run repairs. */
 class RepairAdminTest {
@@ -61,11 +60,10 @@ class RepairAdminTest {
     private final StringWriter err = new StringWriter();
 
     private int runCli(Node node, String... words) {
-        CommandLine line = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         String[] all = Arrays.copyOf(words, words.length + 2);
         all[words.length] = "--http";
         all[words.length + 1] = "127.0.0.1:" + node.httpPort();
-        return line.execute(all);
+        return Main.run(new PrintWriter(out), new PrintWriter(err), all);
     }
 
     private String error(Node node, int status, String path) {

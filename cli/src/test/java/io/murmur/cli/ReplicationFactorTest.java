@@ -106,10 +106,10 @@ class ReplicationFactorTest {
     /** Runs a CLI command and returns {@code "<exit code>: <output>"}. */
     private static String run(TestCluster cluster, String command) {
         StringWriter output = new StringWriter();
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute((command + " --http 127.0.0.1:" + cluster.node("a").httpPort()).split(" "));
+        int exitCode = Main.run(
+                new PrintWriter(output),
+                new PrintWriter(output),
+                (command + " --http 127.0.0.1:" + cluster.node("a").httpPort()).split(" "));
         return exitCode + ": " + output;
     }
 }

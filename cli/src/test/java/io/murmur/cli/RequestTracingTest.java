@@ -240,10 +240,7 @@ class RequestTracingTest {
         String[] all = Arrays.copyOf(words, words.length + 2);
         all[words.length] = "--node";
         all[words.length + 1] = "127.0.0.1:" + cluster.port("a");
-        return Main.commandLine()
-                .setOut(new PrintWriter(new StringWriter()))
-                .setErr(new PrintWriter(err))
-                .execute(all);
+        return Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), all);
     }
 
     @Test

@@ -38,10 +38,7 @@ class SecurityCommandsTest {
     private static CommandResult murmur(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(out, true))
-                .setErr(new PrintWriter(err, true))
-                .execute(arguments);
+        int exitCode = Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
         return new CommandResult(exitCode, out.toString(), err.toString().strip());
     }
 

@@ -49,7 +49,7 @@ class StartTest {
 
     private static ExitStatus murmur(String... arguments) {
         StringWriter err = new StringWriter();
-        CommandLine command = Main.commandLine().setErr(new PrintWriter(err, true));
+        CommandLine command = Main.commandLine(arguments).setErr(new PrintWriter(err, true));
         int exitCode = command.execute(arguments);
         return new ExitStatus(exitCode, err.toString().strip());
     }

@@ -27,10 +27,7 @@ class TopTest {
                                 "127.0.0.1:" + cluster.node("a").httpPort()),
                         Stream.of(options))
                 .toArray(String[]::new);
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(arguments);
+        int exitCode = Main.run(new PrintWriter(out), new PrintWriter(out), arguments);
         assertThat(exitCode).as(out.toString()).isZero();
         return out.toString();
     }

@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -135,8 +134,11 @@ class MonitorPermissionTest {
                 .join();
         StringBuilder body = new StringBuilder();
         try (Stream<String> lines = response.body()) {
-            for (Iterator<String> rest = lines.iterator(); body.indexOf("\"whole\":true") < 0 && rest.hasNext(); ) {
-                body.append(rest.next());
+            for (String line : (Iterable<String>) lines::iterator) {
+                body.append(line);
+                if (line.contains("\"whole\":true")) {
+                    break;
+                }
             }
         }
         return new Answer(response.statusCode(), body.toString());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -117,6 +118,7 @@ class RespCrossSlotTest {
     }
 
     @Test
+    @Tag("slow")
     void pipelinedScriptsRunInOrderAndFailSeparately() throws Exception {
         String script = "local value for i = 2, ARGV[1] do value = value or ('x'):rep(2000):rep(2000)"
                 + " redis.call('SET', i, value) end return redis.call('INCR', 'b')";
@@ -136,6 +138,7 @@ class RespCrossSlotTest {
     }
 
     @Test
+    @Tag("soak")
     void rejectsTransactionThatReadsTooManyBytes() throws Exception {
         String value = "x".repeat(1 << 20);
         for (int key = 1; key <= 129; key++) {
@@ -204,6 +207,7 @@ class RespCrossSlotTest {
     }
 
     @Test
+    @Tag("slow")
     void scriptDeletesTheKeysThatItScans() throws Exception {
         eval("for i = 1, 2000 do redis.call('SET', '{tag}' .. i, 1) redis.call('SET', i, 1) end");
 

@@ -37,6 +37,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -191,6 +192,7 @@ class RespLargeCollectionsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("slow")
     void streamsLargeRepliesInBothProtocols(int protocol) throws Exception {
         List<String> members =
                 IntStream.range(0, 3000).mapToObj(index -> element(index, 4)).toList();
@@ -293,6 +295,7 @@ class RespLargeCollectionsTest {
     }
 
     @Test
+    @Tag("slow")
     void storesResultsAboveTheValueLimit() throws Exception {
         fill("SADD", "a", 5000, 900);
         fill("SADD", "b", 5000, 901);

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +75,7 @@ class StalledConnectionsTest {
     }
 
     @Test
+    @Tag("slow")
     void largeWritesToStalledPeerUseBoundedMemory() throws Exception {
         try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of("timeouts.write", "2s"), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {

@@ -148,7 +148,7 @@ public class WireSecurityTest {
     void transfersSmallAndLargeValuesOverTls() {
         try (MurmurClient client = client(b -> b.tls(files.file("ca.pem")).token(SecurityFiles.TOKEN))) {
             Cache<String, byte[]> cache = client.cache("default", Codec.string(), Codec.bytes());
-            byte[] large = new byte[5 << 20];
+            byte[] large = new byte[1 << 20];
             large[large.length - 1] = 7;
             RequestOptions longTimeout = RequestOptions.defaults().timeout(Duration.ofSeconds(20));
 

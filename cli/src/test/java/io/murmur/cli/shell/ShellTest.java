@@ -115,7 +115,7 @@ class ShellTest {
     private static int execute(String[] first, String... more) {
         String[] all = Arrays.copyOf(first, first.length + more.length);
         System.arraycopy(more, 0, all, first.length, more.length);
-        return Main.commandLine().execute(all);
+        return Main.commandLine(all).execute(all);
     }
 
     // The shell's own commands.

@@ -10,6 +10,7 @@ import io.murmur.model.Version;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that SSTables of similar size are compacted when that pays off, and not before. */
@@ -26,6 +27,7 @@ class CompactionTiersTest {
     CompactionTiersTest() throws IOException {}
 
     @Test
+    @Tag("soak")
     void rewritesUnreadNewKeysOnlyWhenTierIsFull() {
         for (int table = 0; table < 31; table++) {
             writeTable(table);

@@ -169,6 +169,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void remembersDamageAfterCrashDuringRecovery() throws IOException {
         boolean crashed = true;
         for (int call = 1; crashed; call++) {
@@ -504,6 +505,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("slow")
     void recoveryOfDamagedLogIsCrashSafe() throws IOException {
         boolean crashed = true;
         for (int call = 1; crashed; call++) {

@@ -105,6 +105,7 @@ class FileStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void servesMixedLargeAndSmallValuesFromSsTables() throws IOException {
         try (FileBench bench = new FileBench(folder, settings(20 << 20, 1 << 20))) {
             for (int i = 0; i < 12; i++) {
@@ -127,6 +128,7 @@ class FileStoreTest {
 
     /** A page of large values would not fit in the heap if only its entry count were limited. */
     @Test
+    @Tag("slow")
     void scanLimitsPageBytesWithoutSkippingKeys() throws IOException {
         int inTables = 12;
         int total = 2 * inTables;

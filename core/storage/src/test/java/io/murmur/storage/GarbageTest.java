@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,6 +149,7 @@ class GarbageTest {
     }
 
     @Test
+    @Tag("slow")
     void addsLittleWriteAmplificationUnderRandomOverwrites() throws IOException {
         long sizeTieredOnly = bytesWrittenByOverwrites(0);
         long withChecks = bytesWrittenByOverwrites(1);

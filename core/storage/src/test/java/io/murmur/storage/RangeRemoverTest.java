@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that removing a range frees its space, and that the range can return at any step of the removal. */
@@ -155,6 +156,7 @@ class RangeRemoverTest {
     }
 
     @Test
+    @Tag("slow")
     void cellsNeitherVanishNorReturnAfterCancellationAtAnyStep() throws IOException {
         boolean wasFinished = false;
         for (int steps = 0; !wasFinished; steps++) {

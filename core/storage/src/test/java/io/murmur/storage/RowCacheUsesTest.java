@@ -15,6 +15,7 @@ import io.murmur.model.Version;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which values eviction treats as used. */
@@ -74,6 +75,7 @@ class RowCacheUsesTest {
     }
 
     @Test
+    @Tag("soak")
     void findsAllUsedValuesInLargeCache() {
         for (int key = 0; key < KEYS; key++) {
             write("key-" + key, 10 + key, "value");

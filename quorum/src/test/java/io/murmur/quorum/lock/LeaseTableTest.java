@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LeaseTableTest {
@@ -120,6 +121,7 @@ class LeaseTableTest {
     }
 
     @Test
+    @Tag("soak")
     void queueIsBounded() {
         for (int claim = 0; claim <= LeaseTable.MAX_QUEUED; claim++) {
             acquire(claim, 1, 1, 100);

@@ -33,6 +33,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ import org.springframework.web.context.support.AnnotationConfigWebApplicationCon
  * <p>The samples of Spring and Hibernate properties are checked too. {@code KafkaConnectTest} runs those of Kafka.
  */
 @Timeout(120)
+@Tag("slow")
 class GuideSamplesTest {
 
     /** The resources of the running sample, newest first. */

@@ -47,11 +47,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that a former owner removes its data, that no write is lost, and that a returning partition revives none. */
+@Tag("slow")
 class CleanupTest {
 
     private static final List<NodeId> NODES =

@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -145,6 +146,7 @@ class ClockErrorsTest {
 
     @ParameterizedTest
     @CsvSource({"1, 10", "2, 10", "3, 10", "5, 10", "1, -10", "3, -10"})
+    @Tag("slow")
     void clusterRecoversWhenAllClocksAreCorrected(int size, long minutes) {
         Cluster cluster = new Cluster(size);
         cluster.skewAll(minutes * MINUTE);

@@ -43,6 +43,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -178,6 +179,7 @@ class ExactlyOnceTest {
      */
     @ParameterizedTest
     @CsvSource({"3, 8, false", "3, 8, true", "3, 2, false", "3, 2, true", "5, 2, false", "6, 2, true"})
+    @Tag("slow")
     void noOutcomeIsUnknownWithSkewedClocks(int nodeCount, int keyCount, boolean isLinkCut) {
         cluster = new TransactionCluster(Mutant.NONE, nodeCount, nodeCount + keyCount);
         World world = cluster.world;

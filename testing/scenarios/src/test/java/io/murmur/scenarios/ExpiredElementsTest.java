@@ -22,6 +22,7 @@ import io.murmur.simulation.ClusterScenario;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,6 +95,7 @@ class ExpiredElementsTest {
     /** A survivor without a TTL lets the sweeper empty whole trees. With one, it must delete several batches. */
     @ParameterizedTest
     @CsvSource({"true, 1, 0, 100", "false, 1, 0, 100", "true, 1, 3600000, 300", "false, 2, 3600000, 40"})
+    @Tag("slow")
     void deletesOnlyExpiredElementsOfIdleCollection(boolean useHash, int regions, long survivorTtlMillis, int count) {
         start(Mutant.NONE, useHash, regions, "");
         add("kept", 2, survivorTtlMillis);

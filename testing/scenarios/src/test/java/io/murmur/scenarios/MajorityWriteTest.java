@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -239,6 +240,7 @@ class MajorityWriteTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+    @Tag("slow")
     void putTakesOneRoundTripBetweenZones(boolean isReplica, boolean hasId) {
         start(Mutant.NONE, 6);
         Supplier<Pending<Integer>> put = () -> put(coordinator(isReplica), 10, hasId ? newId(0) : null);

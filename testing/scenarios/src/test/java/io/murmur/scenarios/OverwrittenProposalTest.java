@@ -2,6 +2,7 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,7 +74,7 @@ class OverwrittenProposalTest {
     @ParameterizedTest
     @EnumSource
     void isLinearizableUnderNetworkFaults(Writes writes) {
-        for (int seed = 1; seed <= 4; seed++) {
+        for (int seed = 1; seed <= 2; seed++) {
             assertThat(new Run(seed, Mutant.NONE, ring(3 + seed % 2), Faults.NETWORK, writes).verdict())
                     .as("seed %d", seed)
                     .isInstanceOf(Verdict.Linearizable.class);
@@ -93,6 +95,7 @@ class OverwrittenProposalTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"DENY_ACKNOWLEDGED_CELLS", "ACKNOWLEDGE_REJECTED_PROPOSAL"})
+    @Tag("slow")
     void mutantIsNotLinearizable(Mutant mutant) {
         assertThat(IntStream.rangeClosed(1, 20)
                         .mapToObj(seed -> new Run(seed, mutant, ring(5), Faults.NONE).verdict())
@@ -201,5 +204,17 @@ class OverwrittenProposalTest {
         Verdict verdict() {
             return new LinearizabilityCheck(Duration.ZERO).check(history);
         }
+    }
+
+    @Test
+    @Tag("random")
+    void isLinearizableUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(15), seed -> {
+            for (Writes writes : Writes.values()) {
+                assertThat(new Run(seed, Mutant.NONE, ring(3 + Math.floorMod(seed, 2)), Faults.NETWORK, writes)
+                                .verdict())
+                        .isInstanceOf(Verdict.Linearizable.class);
+            }
+        });
     }
 }

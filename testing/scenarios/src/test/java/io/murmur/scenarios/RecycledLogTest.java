@@ -33,10 +33,12 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies the rules for commit log segments that overwrite the files of obsolete ones. */
+@Tag("slow")
 class RecycledLogTest {
 
     private static final NodeId NODE = ThreeNodes.MEMBERS.getFirst().id();

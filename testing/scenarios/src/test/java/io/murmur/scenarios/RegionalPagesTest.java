@@ -286,6 +286,7 @@ class RegionalPagesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 4})
+    @Tag("slow")
     void randomChangesDamageNoCollection(long seed) {
         boolean losesWest = seed % 2 == 0;
         start(seed, Mutant.NONE, losesWest);

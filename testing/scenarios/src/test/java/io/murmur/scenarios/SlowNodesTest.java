@@ -258,6 +258,7 @@ class SlowNodesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "OMIT_PROPOSER_PRIORITY"})
+    @Tag("slow")
     void slowNodeGetsItsTurnOnABusyKey(Mutant applied) {
         use(applied);
         cluster.repeat(() -> send(SECOND, Command.ATOMIC, A));

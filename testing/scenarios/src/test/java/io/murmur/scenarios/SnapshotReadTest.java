@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -69,6 +70,7 @@ class SnapshotReadTest {
     }
 
     @Test
+    @Tag("slow")
     void completesWhileAllNodesChangeItsKeys() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 5, 1);
         List<Key> keys = TransactionCluster.keys(6);

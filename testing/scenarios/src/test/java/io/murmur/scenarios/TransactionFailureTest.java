@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -181,6 +182,7 @@ class TransactionFailureTest {
     /** The dead node has holders and waiters in the queues of the keys. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("slow")
     void contendedKeysAreUsableSoonAfterANodeFails(long seed) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 3, seed);
         List<List<Pending<List<Integer>>>> survivors = new ArrayList<>();

@@ -13,6 +13,7 @@ import static io.murmur.scenarios.TransactionCluster.keys;
 import static io.murmur.scenarios.TransactionCluster.slowest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
@@ -78,6 +79,7 @@ class TransactionProgressTest {
 
     @ParameterizedTest
     @MethodSource("competitors")
+    @Tag("slow")
     void neitherTransactionsNorTheirCompetitorsStarve(Competitor competitor, Placement placement) {
         assertThat(slowestOfBoth(Mutant.NONE, competitor, placement)).isLessThan(MAX_TURN);
     }
@@ -191,7 +193,7 @@ class TransactionProgressTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
+    @ValueSource(longs = 1)
     void transactionsOnRandomKeysAllSucceed(long seed) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 3, seed);
         List<Key> keys = keys(20);
@@ -219,6 +221,7 @@ class TransactionProgressTest {
 
     /** Each request takes the next id, creates the job with that id, and reads the previous job. */
     @Test
+    @Tag("slow")
     void contendingRequestsWithUndeclaredKeysShareTransactions() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         List<List<Pending<List<Integer>>>> clients = new ArrayList<>();
@@ -362,5 +365,11 @@ class TransactionProgressTest {
 
     private static int sum(List<Integer> counts) {
         return counts.stream().mapToInt(Integer::intValue).sum();
+    }
+
+    @Test
+    @Tag("random")
+    void transactionsOnRandomKeysSucceedUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(10), this::transactionsOnRandomKeysAllSucceed);
     }
 }

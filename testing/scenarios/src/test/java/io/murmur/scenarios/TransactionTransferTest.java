@@ -52,6 +52,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -226,6 +227,7 @@ class TransactionTransferTest {
 
     @ParameterizedTest
     @MethodSource("coursesAndFaults")
+    @Tag("slow")
     void appliesOnceWhicheverMessageIsFaulty(Course course, Fault fault) {
         Set<Status> affected = new HashSet<>();
         boolean wasFaulty = true;

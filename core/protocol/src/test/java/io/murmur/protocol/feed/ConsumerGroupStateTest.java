@@ -2,14 +2,17 @@ package io.murmur.protocol.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
 import io.murmur.protocol.ChangePosition;
 import io.murmur.protocol.ClientReply;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.Map;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConsumerGroupStateTest {
@@ -21,7 +24,7 @@ class ConsumerGroupStateTest {
     }
 
     /** Members join, commit, pause and leave in random order, each acting on a possibly stale assignment. */
-    @Property(tries = 200)
+    @Property(tries = 20, seed = "1")
     void rebalancesEvenlyWithoutRevokingFromLiveMembers(@ForAll long seed) {
         Random random = new Random(seed);
         int members = 1 + random.nextInt(20);
@@ -69,5 +72,11 @@ class ConsumerGroupStateTest {
                 .isEmpty();
         assertThat(group.withCommit("b", Map.of(), 30_001).balanced("b").sharesOf("b"))
                 .hasSize(ConsumerGroupState.SHARES);
+    }
+
+    @Test
+    @Tag("random")
+    void rebalancesUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(5), this::rebalancesEvenlyWithoutRevokingFromLiveMembers);
     }
 }

@@ -100,7 +100,8 @@ public final class Memtable {
 
     /** Returns all entries in key order. */
     public Iterator<KeyedCell> entries() {
-        Iterator<Iterator<Object>> slots = IntStream.range(0, Slots.COUNT)
+        Iterator<Iterator<Object>> slots = IntStream.iterate(
+                        index.nextUsed(0), slot -> slot < Slots.COUNT, slot -> index.nextUsed(slot + 1))
                 .mapToObj(slot -> index.inOrder(slot, null))
                 .iterator();
         return Iterators.transform(

@@ -14,6 +14,7 @@ import io.murmur.model.TypedValue;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -109,6 +110,7 @@ final class StringValueTest {
     }
 
     @Test
+    @Tag("soak")
     void smallWritesCostAboutOnePage() {
         byte[] dense = new byte[1 << 20];
         random.nextBytes(dense);

@@ -2,6 +2,8 @@ package io.murmur.datatypes.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.fixtures.Seeds;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -13,6 +15,8 @@ import java.util.function.Function;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Compares trees with tiny pages to a list, with a cold cache, partial flushes and immediate sweeps. */
 class PagedTreeTest {
@@ -20,13 +24,13 @@ class PagedTreeTest {
     private static final int STEPS = 120;
     private static final Comparator<TreeEntry> BY_KEY = Comparator.comparing(TreeEntry::key, Arrays::compareUnsigned);
 
-    @Property(tries = 25, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 6, seed = "1", shrinking = ShrinkingMode.OFF)
     void keyedTreeMatchesTheModel(@ForAll long seed) {
         Random random = new Random(seed);
         check(random, model -> keyedOperation(random, model));
     }
 
-    @Property(tries = 25, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 6, seed = "1", shrinking = ShrinkingMode.OFF)
     void positionalTreeMatchesTheModel(@ForAll long seed) {
         Random random = new Random(seed);
         check(random, model -> positionalOperation(random, model));
@@ -154,5 +158,14 @@ class PagedTreeTest {
                 expected.toArray(TreeEntry[]::new),
                 BY_KEY.thenComparing(TreeEntry::value, Arrays::compare));
         assertThat(mismatch).as("the first rank that differs").isEqualTo(-1);
+    }
+
+    @Test
+    @Tag("random")
+    void matchesTheModelUnderManySeeds() {
+        Seeds.runFor(Duration.ofSeconds(20), seed -> {
+            keyedTreeMatchesTheModel(seed);
+            positionalTreeMatchesTheModel(seed);
+        });
     }
 }

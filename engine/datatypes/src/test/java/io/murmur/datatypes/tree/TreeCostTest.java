@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,6 +64,7 @@ class TreeCostTest {
 
     @ParameterizedTest
     @CsvSource({"100, 0, 2000", "1000000, 5, 2900"})
+    @Tag("soak")
     void randomUpdatesShareTheirPageWrites(int size, double maxPagesRead, long maxBytes) {
         fixture.fill(size, (tree, i) -> tree.append(TreeFixture.key(i), TreeFixture.key(0)));
         int[] keys = new Random(1).ints(OPERATIONS, 0, size).toArray();

@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.springframework.core.env.MapPropertySource;
 
 /** Tests an SSL bundle and a credentials provider on Netty 4.1, which does not verify host names by default. */
 @Timeout(60)
+@Tag("slow")
 class TlsTest {
 
     private static final String SECRET = "a-secret-for-this-test";

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -38,6 +39,7 @@ import org.springframework.web.context.annotation.SessionScope;
 
 /** Runs two instances of the application in one JVM, against a real database and three nodes. */
 @Timeout(120)
+@Tag("slow")
 class ShopTest {
 
     private static final Deque<AutoCloseable> RESOURCES = new ArrayDeque<>();

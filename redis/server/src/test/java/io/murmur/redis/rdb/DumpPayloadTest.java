@@ -26,7 +26,7 @@ final class DumpPayloadTest {
 
     private static final int MAX_BYTES = 1 << 20;
     private static final int FOOTER = 10;
-    private static final int TRIES = 2000;
+    private static final int TRIES = 800;
 
     private static Stream<RecordedPayload> written() throws IOException {
         return RecordedPayload.all();

@@ -16,6 +16,7 @@ import io.murmur.redis.resp.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -242,6 +243,7 @@ final class ScriptCommandsTest {
     }
 
     @Test
+    @Tag("soak")
     void infiniteLoopTimesOut() {
         assertEquals(
                 "(error) ERR the script exceeded the time limit of 5000 ms; split it into smaller steps",

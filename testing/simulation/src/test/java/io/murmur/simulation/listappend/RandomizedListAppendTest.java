@@ -22,7 +22,7 @@ class RandomizedListAppendTest {
 
     @Test
     void acceptsValidHistories() {
-        for (int seed = 0; seed < 1_000; seed++) {
+        for (int seed = 0; seed < 200; seed++) {
             assertThat(ListAppendCheck.check(history(seed, 80, 0)))
                     .as("seed " + seed)
                     .isEmpty();

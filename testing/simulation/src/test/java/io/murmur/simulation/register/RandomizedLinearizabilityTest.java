@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares {@link LinearizabilityCheck} with {@link BruteForceCheck} on random histories. */
@@ -13,6 +14,7 @@ class RandomizedLinearizabilityTest {
     private static final int HISTORIES = 10_000;
 
     @Test
+    @Tag("soak")
     void agreesWithBruteForceCheck() {
         int linearizable = 0;
         for (int seed = 0; seed < HISTORIES; seed++) {

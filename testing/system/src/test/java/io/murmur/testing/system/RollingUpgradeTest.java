@@ -369,10 +369,10 @@ class RollingUpgradeTest {
     /** Runs a command of this build against the first node, and returns its output. */
     private String murmur(int expectedExitCode, String... arguments) {
         StringWriter output = new StringWriter();
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(Stream.concat(Stream.of(arguments), Stream.of(http())).toArray(String[]::new));
+        int exitCode = Main.run(
+                new PrintWriter(output),
+                new PrintWriter(output),
+                Stream.concat(Stream.of(arguments), Stream.of(http())).toArray(String[]::new));
         assertThat(exitCode).as("%s", output).isEqualTo(expectedExitCode);
         return output.toString();
     }

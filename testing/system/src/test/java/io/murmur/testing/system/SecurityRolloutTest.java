@@ -299,10 +299,7 @@ class SecurityRolloutTest {
             words.addAll(List.of("--tls-trust", CLIENT_TRUST.toString()));
         }
         StringWriter output = new StringWriter();
-        int exitCode = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(words.toArray(String[]::new));
+        int exitCode = Main.run(new PrintWriter(output), new PrintWriter(output), words.toArray(String[]::new));
         return exitCode + ":\n" + output;
     }
 

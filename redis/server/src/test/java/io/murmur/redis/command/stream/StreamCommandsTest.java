@@ -8,6 +8,7 @@ import io.murmur.redis.command.data.Transcript;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.KeyPositions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the stream behaviour that the differential test cannot compare: time, limits, writes and tiny pages. */
@@ -89,6 +90,7 @@ class StreamCommandsTest {
     }
 
     @Test
+    @Tag("soak")
     void approximateTrimmingSkipsLimitedNumberOfPendingEntries() {
         Transcript withLargePages = new Transcript();
         withLargePages.commands.execute("XGROUP CREATE s g 0 MKSTREAM");

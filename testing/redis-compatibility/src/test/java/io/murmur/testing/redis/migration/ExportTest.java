@@ -342,10 +342,7 @@ class ExportTest {
 
     private static String murmur(int exitCode, String... words) {
         StringWriter output = new StringWriter();
-        int actual = Main.commandLine()
-                .setOut(new PrintWriter(output))
-                .setErr(new PrintWriter(output))
-                .execute(words);
+        int actual = Main.run(new PrintWriter(output), new PrintWriter(output), words);
         assertThat(actual).as("%s", output).isEqualTo(exitCode);
         return output.toString();
     }
