@@ -232,6 +232,25 @@ class AccessRulesTest {
         assertThat(permitted).containsExactlyInAnyOrder(known.split(" "));
     }
 
+    /** The size of a stored result reveals the members of its sources. */
+    @Test
+    void writePermissionAloneCannotReadSourceKeys() throws Exception {
+        grant("write", CHANNELS);
+        try (RespClient writer = connect("shop")) {
+            assertThat(writer.run("SADD guess a")).doesNotContain("error");
+            for (String denied : List.of(
+                    "SINTERSTORE to guess x",
+                    "SUNIONSTORE to x",
+                    "SDIFFSTORE to guess x",
+                    "ZINTERSTORE to 2 guess x",
+                    "ZUNIONSTORE to 1 x",
+                    "ZDIFFSTORE to 2 guess x",
+                    "ZRANGESTORE to x 0 -1")) {
+                assertThat(writer.run(denied)).as(denied).contains("NOPERM", "not permitted to read");
+            }
+        }
+    }
+
     @Test
     void checksEveryKeyOfACommand() throws IOException {
         root.run("MSET r:1 1 w:1 2 x 3");

@@ -109,7 +109,7 @@ public final class SetCommands implements CommandGroup {
     }
 
     private Command storing(String name, String summary, SetOperation operation) {
-        return Command.writing(name, -3, KeyPositions.ALL, "1.0.0", summary, call -> store(call, operation))
+        return Command.readWrite(name, -3, KeyPositions.ALL, "1.0.0", summary, call -> store(call, operation))
                 .with(Flag.DENYOOM);
     }
 

@@ -67,7 +67,8 @@ public final class SortedSetAlgebra implements CommandGroup {
     }
 
     private Command storing(String name, String summary, SetOperation operation) {
-        return Command.writing(name, -4, new KeyPositions(1, 1, 1, 2), "2.0.0", summary, call -> store(call, operation))
+        return Command.readWrite(
+                        name, -4, new KeyPositions(1, 1, 1, 2), "2.0.0", summary, call -> store(call, operation))
                 .with(Flag.DENYOOM, Flag.MOVABLEKEYS);
     }
 

@@ -102,7 +102,8 @@ public final class SortedSetCommands implements CommandGroup {
                 rangeCommand("zrevrangebyscore", "2.2.0", By.SCORE, true),
                 rangeCommand("zrangebylex", "2.8.9", By.LEX, false),
                 rangeCommand("zrevrangebylex", "2.8.9", By.LEX, true),
-                Command.writing("zrangestore", -5, KeyPositions.TWO, "6.2.0", "Stores a range of members.", this::store)
+                Command.readWrite(
+                                "zrangestore", -5, KeyPositions.TWO, "6.2.0", "Stores a range of members.", this::store)
                         .with(Flag.DENYOOM),
                 writing(
                         "zremrangebyscore",
