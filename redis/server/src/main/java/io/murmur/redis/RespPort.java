@@ -2,9 +2,6 @@ package io.murmur.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import com.google.common.collect.ImmutableListMultimap;
-import com.google.common.collect.Multimap;
-import com.google.common.collect.Multimaps;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
@@ -16,11 +13,11 @@ import io.murmur.redis.backend.Backend;
 import io.murmur.redis.backend.ChangeBackend;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.RedisTopology;
-import io.murmur.redis.command.CommandFamily;
-import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.admin.AclCommands;
 import io.murmur.redis.command.admin.CommandIntrospection;
+import io.murmur.redis.command.admin.HelpCommands;
 import io.murmur.redis.command.admin.HotKeysCommands;
 import io.murmur.redis.command.admin.LatencyCommands;
 import io.murmur.redis.command.admin.MemoryCommands;
@@ -145,11 +142,7 @@ public final class RespPort implements RespServer.Host {
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
         this.keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys, backend);
-        CommandAudit audit = new CommandAudit(auditLog);
-        this.commands = new Commands(Multimaps.transformValues(
-                groups(databases, security, audit),
-                group -> () -> group.commands().stream().map(audit::audited).toList()));
-
+        this.commands = createCommands(databases, security, new CommandAudit(auditLog));
         this.statistics = new Statistics(commands, slowLog);
         this.server = new RespServer(
                 this,
@@ -176,40 +169,33 @@ public final class RespPort implements RespServer.Host {
         });
     }
 
-    private Multimap<CommandFamily, CommandGroup> groups(
-            Databases databases, @Nullable Security security, CommandAudit audit) {
+    private Commands createCommands(Databases databases, @Nullable Security security, CommandAudit audit) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
         KeyWaiters waiters = backend.data().waiters();
-        return ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
-                .putAll(
-                        CommandFamily.CONNECTION,
-                        new ConnectionCommands(node.caches(), databases, security, this::channels, audit),
-                        new ClientCommands(port::get))
-                .putAll(
-                        CommandFamily.SERVER,
-                        new ServerCommands(node, port::get, this::statistics, backend.cluster()),
-                        new MemoryCommands(keys, node, port::get),
-                        new SlowLogCommands(this::statistics),
-                        new LatencyCommands(this::statistics),
-                        new MonitorCommand(this::statistics),
-                        new HotKeysCommands(this::statistics),
-                        new CommandIntrospection(this::commands),
-                        new AclCommands(this::commands, auditLog.aclLog(), this, security))
-                .putAll(
-                        CommandFamily.CLUSTER,
-                        new ClusterCommands(topologySource, backend.data()::visitLocalKeys),
-                        new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis))
-                .put(CommandFamily.CHANNEL, new PubSubCommands(this::channels, backend.pubSub()::capacity))
-                .put(CommandFamily.MURMUR, new MurmurCommands(node.caches()))
-                .put(CommandFamily.GENERIC, new WaitCommand(this::countReplicasWithVersion, this::isFsynced))
-                .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
-                .put(CommandFamily.SCRIPT, scripts)
-                .put(
-                        CommandFamily.STREAM,
-                        new StreamCommands(
-                                keys, waiters, node.profile().limits().maxFlatBytes()))
-                .putAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()))
-                .build();
+        CommandHandlers handlers = new CommandHandlers();
+        handlers.addAll(List.of(
+                new ConnectionCommands(node.caches(), databases, security, this::channels, audit),
+                new ClientCommands(port::get),
+                new ServerCommands(node, port::get, this::statistics, backend.cluster()),
+                new MemoryCommands(keys, node, port::get),
+                new SlowLogCommands(this::statistics),
+                new LatencyCommands(this::statistics),
+                new MonitorCommand(this::statistics),
+                new HotKeysCommands(this::statistics),
+                new CommandIntrospection(this::commands),
+                new HelpCommands(),
+                new AclCommands(this::commands, auditLog.aclLog(), this, security),
+                new ClusterCommands(topologySource, backend.data()::visitLocalKeys),
+                new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis),
+                new PubSubCommands(this::channels, backend.pubSub()::capacity),
+                new MurmurCommands(node.caches()),
+                new WaitCommand(this::countReplicasWithVersion, this::isFsynced),
+                new TransactionCommands(keys),
+                scripts,
+                new StreamCommands(keys, waiters, node.profile().limits().maxFlatBytes())));
+        handlers.addAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()));
+        handlers.checkComplete();
+        return new Commands(handlers.commands().stream().map(audit::audited).toList());
     }
 
     private long accessCount(byte[] key) {

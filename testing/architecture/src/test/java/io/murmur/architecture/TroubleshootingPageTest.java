@@ -21,7 +21,7 @@ class TroubleshootingPageTest {
 
     /** Upper-case words that start a string in the Redis server, but are not error codes. */
     private static final Set<String> OTHER_WORDS =
-            Set.of("BYFLOAT", "BYRADIUS", "DUMP", "FROMMEMBER", "IDLE", "RETRYCOUNT", "START", "STORE", "TIME");
+            Set.of("BYFLOAT", "BYRADIUS", "DUMP", "FROMMEMBER", "IDLE", "RETRYCOUNT", "STORE", "TIME");
 
     private static String page() throws IOException {
         return Files.readString(Sources.ROOT.resolve("docs/guides/troubleshooting.md"));

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Determines which cache, keys and channels a command accesses, and checks the user's permissions on them. */
@@ -26,14 +25,6 @@ public final class CommandPermissions {
         /** Returns the cache of {@code key} when {@code session} uses it. Thread-safe. */
         CacheSettings cacheOf(ClientSession session, byte[] key);
     }
-
-    /**
-     * The commands without keys that a user with key rules may run. They show only the keys that the user may read, or
-     * touch no keys. All others, such as FLUSHDB, need permissions on the whole cache.
-     */
-    private static final Pattern ALLOWED_BY_KEY_RULES =
-            Pattern.compile("scan|clusterscan|keys|dbsize|randomkey|cluster\\|(count|get)keysinslot|client\\|tracking"
-                    + "|script\\|(load|exists|show)|function\\|.*");
 
     private CommandPermissions() {}
 
@@ -88,7 +79,7 @@ public final class CommandPermissions {
 
     /** Returns the error message if the user may not run the command on the cache with any arguments, or else null. */
     public static @Nullable String denialMessage(Command command, User user, String cache) {
-        if (command.flags().contains(Command.Flag.ADMIN) && !user.hasPermission(Permission.ADMIN, User.ANY_CACHE)) {
+        if (command.has(Command.Flag.ADMIN) && !user.hasPermission(Permission.ADMIN, User.ANY_CACHE)) {
             return denialMessage(command, user, Permission.ADMIN, User.ANY_CACHE);
         }
         for (Permission permission : command.permissions()) {
@@ -107,8 +98,7 @@ public final class CommandPermissions {
     private static boolean isLeftToKeyRules(Command command, User user, Permission permission, String cache) {
         return command.keys().hasKeys()
                 ? !user.keyRules().forCache(cache).isEmpty()
-                : user.hasPermissionOnSomeKeys(permission, cache)
-                        && ALLOWED_BY_KEY_RULES.matcher(command.name()).matches();
+                : user.hasPermissionOnSomeKeys(permission, cache) && command.has(Command.Flag.KEY_RULES);
     }
 
     private static String denialMessage(Command command, User user, Permission permission, String cache) {

@@ -4,7 +4,9 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -36,6 +38,14 @@ public final class CommandSupport {
                     callback.accept(result);
                 }),
                 call.session().loop());
+    }
+
+    /** Returns a handler that rejects a subcommand, and explains why. */
+    public static Command.Handler unsupported(String reason) {
+        return call -> {
+            String name = call.request().name() + " " + call.request().text(1);
+            call.fail("ERR " + name.toUpperCase(Locale.ROOT) + " is not supported: " + reason);
+        };
     }
 
     public static Map.Entry<Reply, Reply> pair(String name, Reply value) {

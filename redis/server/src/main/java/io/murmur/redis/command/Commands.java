@@ -1,6 +1,5 @@
 package io.murmur.redis.command;
 
-import com.google.common.collect.Multimap;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;
@@ -9,7 +8,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,18 +15,13 @@ import org.jspecify.annotations.Nullable;
 public final class Commands {
 
     private final Map<String, Command> byName = new TreeMap<>();
-    private final Map<String, CommandFamily> families = new TreeMap<>();
 
     /** Hash table of top-level commands, with linear probing and a load factor below 0.5. */
     private final @Nullable Command[] table;
 
-    /**
-     * Registers the commands of all groups, each under its family.
-     *
-     * @throws IllegalArgumentException if two commands have the same name
-     */
-    public Commands(Multimap<CommandFamily, CommandGroup> groups) {
-        groups.forEach((family, group) -> group.commands().forEach(command -> add(command, family)));
+    /** Indexes commands and subcommands, which must have distinct names. */
+    public Commands(Collection<Command> commands) {
+        commands.forEach(command -> byName.put(command.name(), command));
         this.table = new @Nullable Command[Integer.highestOneBit(byName.size() + 1) * 4];
         for (Command command : all()) {
             int index = hash(command.name().getBytes(StandardCharsets.US_ASCII)) & (table.length - 1);
@@ -37,14 +30,6 @@ public final class Commands {
             }
             table[index] = command;
         }
-    }
-
-    private void add(Command command, CommandFamily family) {
-        if (byName.put(command.name(), command) != null) {
-            throw new IllegalArgumentException("duplicate command name: " + command.name());
-        }
-        families.put(command.name(), family);
-        command.subcommands().forEach(subcommand -> add(subcommand, family));
     }
 
     /** Computes a case-insensitive hash of a command name. */
@@ -59,11 +44,6 @@ public final class Commands {
     /** Returns the command with a lowercase name such as {@code get} or {@code config|get}, or null if unknown. */
     public @Nullable Command named(String name) {
         return byName.get(name);
-    }
-
-    /** Returns the family of a registered command. */
-    public CommandFamily family(Command command) {
-        return Objects.requireNonNull(families.get(command.name()), command.name());
     }
 
     /** Returns the top-level commands, sorted by name. */
@@ -121,7 +101,7 @@ public final class Commands {
         if (command == null) {
             throw new CommandException(unknownCommandError(request));
         }
-        if (!command.subcommands().isEmpty() && request.size() > 1) {
+        if (command.isContainer() && request.size() > 1) {
             Command subcommand =
                     byName.get(command.name() + "|" + request.text(1).toLowerCase(Locale.ROOT));
             if (subcommand == null) {

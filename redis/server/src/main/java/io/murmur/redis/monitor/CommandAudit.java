@@ -17,40 +17,12 @@ import io.murmur.security.audit.AuditLog;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Records the logins, denials and administrative commands of Redis clients in the audit log. Thread-safe. */
 public final class CommandAudit {
-
-    /** The administrative commands that lack the flag {@code ADMIN}, as in Redis. */
-    private static final Set<String> UNFLAGGED = Set.of(
-            "flushall",
-            "flushdb",
-            "script|flush",
-            "function|load",
-            "function|delete",
-            "function|flush",
-            "function|restore");
-
-    /** The commands with the flag {@code ADMIN} that change nothing. Monitoring tools send them all the time. */
-    private static final Set<String> INSPECTIONS = Set.of(
-            "acl|dryrun",
-            "acl|getuser",
-            "acl|list",
-            "acl|users",
-            "client|list",
-            "config|get",
-            "hotkeys|get",
-            "latency|doctor",
-            "latency|graph",
-            "latency|histogram",
-            "latency|history",
-            "latency|latest",
-            "slowlog|get",
-            "slowlog|len");
 
     private static final int MAX_ARGUMENTS = 32;
 
@@ -119,15 +91,12 @@ public final class CommandAudit {
     }
 
     /**
-     * Returns a command whose executions, or those of its subcommands, are recorded if they are administrative. This
-     * includes executions in transactions and scripts, and costs other commands nothing.
+     * Returns a command whose executions are recorded if they are administrative. This includes executions in
+     * transactions and scripts, and costs other commands nothing.
      */
     public Command audited(Command command) {
-        if (!command.subcommands().isEmpty()) {
-            return command.withSubcommands(this::audited);
-        }
-        return command.flags().contains(Command.Flag.ADMIN) || UNFLAGGED.contains(command.name())
-                ? command.wrappedBy(plain -> call -> run(plain, call))
+        return command.has(Command.Flag.ADMIN) || command.has(Command.Flag.AUDITED)
+                ? command.withHandler(call -> run(command, call))
                 : command;
     }
 
@@ -159,7 +128,7 @@ public final class CommandAudit {
     private static AuditEvent.Type type(Command command, CommandRequest request) {
         boolean isInspection = command.name().equals("acl|log")
                 ? request.size() < 3 || !request.is(2, "reset")
-                : INSPECTIONS.contains(command.name());
+                : command.has(Command.Flag.INSPECTION);
         return isInspection ? AuditEvent.Type.INSPECTION : AuditEvent.Type.ADMIN;
     }
 

@@ -49,7 +49,7 @@ public final class KeyAccesses {
     }
 
     private static boolean isWrite(ResolvedCommand command) {
-        return command.command().flags().contains(Command.Flag.WRITE);
+        return command.command().has(Command.Flag.WRITE);
     }
 
     /** Collects the keys of a command that the script has called. */

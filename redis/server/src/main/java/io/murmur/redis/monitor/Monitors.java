@@ -87,7 +87,7 @@ public final class Monitors {
      * @param origin the client's address, or {@code lua}
      */
     public void publish(ResolvedCommand command, String origin) {
-        if (hasMonitors() && !command.command().flags().contains(Flag.ADMIN)) {
+        if (hasMonitors() && !command.command().has(Flag.ADMIN)) {
             String line = MonitorLine.of(
                     Instant.now(), Database.of(command.cache().name()).index(), origin, RedactedArguments.of(command));
             monitors.forEach(monitor -> monitor.publish(line));

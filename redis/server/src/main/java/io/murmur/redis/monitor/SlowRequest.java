@@ -84,7 +84,7 @@ public record SlowRequest(
         return new SlowRequest(
                 Protocol.REDIS,
                 command.command().name(),
-                command.command().flags().contains(Flag.FAST),
+                command.command().has(Flag.FAST),
                 RedactedArguments.of(command),
                 keys.isEmpty() ? null : command.cache().name(),
                 keys.isEmpty() ? null : keys.getFirst(),

@@ -259,7 +259,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private void beforeReading(ClientSession session, ResolvedCommand command, boolean tracksKeys) {
         // Register all declared keys of a script in advance. Waiting to see which keys it reads could miss a change.
         if (!command.command().keys().hasKeys()
-                || (command.command().flags().contains(Command.Flag.WRITE)
+                || (command.command().has(Command.Flag.WRITE)
                         && !command.command().isScript())) {
             return;
         }

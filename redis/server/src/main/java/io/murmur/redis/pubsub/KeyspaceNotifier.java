@@ -10,15 +10,16 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.KeyKind;
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.CommandTable;
+import io.murmur.redis.session.KeyspaceEvent;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -27,70 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Publishes Redis keyspace notifications to the subscribers of a cache on all nodes. Thread-safe. */
 public final class KeyspaceNotifier {
 
-    /**
-     * The events of each class, written as {@code event=command,command}. A single name is both the event and the
-     * command.
-     */
-    private static final Map<KeyEvent, String> EVENTS = Map.of(
-            KeyEvent.GENERIC,
-            "del=del,unlink,getdel,delex,delifeq expire=expire,pexpire,expireat,pexpireat,getex"
-                    + " persist copy_to=copy restore",
-            KeyEvent.STRING,
-            "set=set,setnx,setex,psetex,getset,mset,msetnx,msetex,bitop"
-                    + " incrby=incr,decr,incrby,decrby,increx incrbyfloat"
-                    + " append setrange setbit=setbit,bitfield pfadd=pfadd,pfmerge",
-            KeyEvent.HASH,
-            "hset=hset,hmset,hsetnx,hsetex,himport hdel=hdel,hgetdel hincrby hincrbyfloat"
-                    + " hexpire=hexpire,hpexpire,hexpireat,hpexpireat,hgetex hpersist",
-            KeyEvent.LIST,
-            "lpush=lpush,lpushx rpush=rpush,rpushx lpop=lpop,blpop"
-                    + " rpop=rpop,brpop linsert lset lrem ltrim sortstore=sort",
-            KeyEvent.SET,
-            "sadd=sadd,saddex srem spop sexpire=sexpire,spexpire,sexpireat,spexpireat"
-                    + " spersist sinterstore sunionstore sdiffstore",
-            KeyEvent.STREAM,
-            "xadd",
-            KeyEvent.SORTED_SET,
-            "zadd zincr=zincrby zrem zpopmin=zpopmin,bzpopmin zpopmax=zpopmax,bzpopmax zremrangebyscore zremrangebyrank"
-                    + " zremrangebylex zinterstore zunionstore zdiffstore zrangestore"
-                    + " zadd=geoadd geosearchstore georadiusstore=georadius,georadiusbymember");
-
-    private static final Map<String, Event> BY_COMMAND = byCommand();
-
-    /** A keyspace event. Names are held as ISO-8859-1, so that they can contain any bytes. */
-    private record Event(KeyEvent kind, String name) {
-
-        /**
-         * Returns whether the event affects elements of a collection. It is then published even if the collection
-         * becomes empty.
-         */
-        boolean affectsElements() {
-            return kind != KeyEvent.GENERIC && kind != KeyEvent.STRING && !name.endsWith("store");
-        }
-
-        /** Returns whether the event replaces the whole value. */
-        boolean replacesValue() {
-            return name.endsWith("store") || REPLACING_EVENTS.contains(name);
-        }
-
-        /** Returns the event name for a change to a hash field or set member. */
-        String fieldEventName(FieldChange.Kind part) {
-            boolean isHash = kind == KeyEvent.HASH;
-            return switch (part) {
-                case WRITTEN -> name.startsWith("hincrby") ? name : isHash ? "hset" : "sadd";
-                case REMOVED -> name.equals("spop") ? name : isHash ? "hdel" : "srem";
-                case EXPIRY_SET -> isHash ? "hexpire" : "sexpire";
-                case PERSISTED -> isHash ? "hpersist" : "spersist";
-                case EXPIRED -> isHash ? "hexpired" : "sexpired";
-            };
-        }
-    }
-
-    private static final Set<String> REPLACING_EVENTS = Set.of("set", "copy_to", "restore", "rename_to");
-
     private static final Set<String> OTHER_ZADD_OPTIONS = Set.of("nx", "xx", "gt", "lt", "ch");
 
-    private static final Event DELETED = new Event(KeyEvent.GENERIC, "del");
+    private static final KeyspaceEvent DELETED = new KeyspaceEvent(KeyEvent.GENERIC, "del");
 
     private final Consumer<Publication> channels;
 
@@ -117,27 +57,13 @@ public final class KeyspaceNotifier {
         return key.getBytes(ISO_8859_1);
     }
 
-    private static Map<String, Event> byCommand() {
-        Map<String, Event> events = new HashMap<>();
-        EVENTS.forEach((kind, definitions) -> {
-            for (String token : definitions.split(" ")) {
-                int equals = token.indexOf('=');
-                String name = equals < 0 ? token : token.substring(0, equals);
-                for (String command : token.substring(equals + 1).split(",")) {
-                    events.put(command, new Event(kind, name));
-                }
-            }
-        });
-        return events;
-    }
-
     /** Publishes the enabled notifications for a command's change to a key. */
     public void changed(CommandCall call, byte[] key, @Nullable KeyChange change) {
         Set<KeyEvent> enabledEvents = call.cache().events();
         if (enabledEvents.isEmpty() || change == null || call.keyKind() != KeyKind.ENTRY) {
             return;
         }
-        Event event = event(call.request(), key, change);
+        KeyspaceEvent event = event(call.request(), key, change);
         Notification notification =
                 new Notification(subscriberCache(call), call.cache().name(), key, enabledEvents);
         if (!change.streamEvents().isEmpty()) {
@@ -170,7 +96,7 @@ public final class KeyspaceNotifier {
     public void changed(
             String subscriberCache, Key key, Set<KeyEvent> enabledEvents, String command, KeyChange change) {
         new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents)
-                .publishAll(Objects.requireNonNull(BY_COMMAND.get(command)), change);
+                .publishAll(CommandTable.get(command).events().getFirst(), change);
     }
 
     /** Publishes {@code keymiss}, if enabled, for a read of a missing key. */
@@ -204,22 +130,25 @@ public final class KeyspaceNotifier {
     }
 
     /** Returns the event that a command causes for one of its keys, or null if there is none. */
-    private static @Nullable Event event(CommandRequest request, byte[] key, KeyChange change) {
+    private static @Nullable KeyspaceEvent event(CommandRequest request, byte[] key, KeyChange change) {
         boolean isFirst = Arrays.equals(request.argument(1), key);
         return switch (request.name()) {
-            case "rename", "renamenx" -> new Event(KeyEvent.GENERIC, isFirst ? "rename_from" : "rename_to");
-            case "move" -> new Event(KeyEvent.GENERIC, change.exists() ? "move_to" : "move_from");
-            case "smove" -> new Event(KeyEvent.SET, isFirst ? "srem" : "sadd");
-            case "zmove", "bzmove", "zmovemember" -> new Event(KeyEvent.SORTED_SET, isFirst ? "zrem" : "zadd");
-            case "rpoplpush", "brpoplpush" -> new Event(KeyEvent.LIST, isFirst ? "rpop" : "lpush");
+            case "move" -> new KeyspaceEvent(KeyEvent.GENERIC, change.exists() ? "move_to" : "move_from");
             case "lmove", "blmove", "lmovem", "blmovem" ->
                 isFirst
-                        ? new Event(KeyEvent.LIST, request.is(3, "left") ? "lpop" : "rpop")
-                        : new Event(KeyEvent.LIST, request.is(4, "left") ? "lpush" : "rpush");
-            case "lmpop", "blmpop" -> new Event(KeyEvent.LIST, popsFrom(request, "left") ? "lpop" : "rpop");
-            case "zmpop", "bzmpop" -> new Event(KeyEvent.SORTED_SET, popsFrom(request, "min") ? "zpopmin" : "zpopmax");
-            case "zadd" -> new Event(KeyEvent.SORTED_SET, hasIncrOption(request) ? "zincr" : "zadd");
-            default -> BY_COMMAND.get(request.name());
+                        ? new KeyspaceEvent(KeyEvent.LIST, request.is(3, "left") ? "lpop" : "rpop")
+                        : new KeyspaceEvent(KeyEvent.LIST, request.is(4, "left") ? "lpush" : "rpush");
+            case "lmpop", "blmpop" -> new KeyspaceEvent(KeyEvent.LIST, popsFrom(request, "left") ? "lpop" : "rpop");
+            case "zmpop", "bzmpop" ->
+                new KeyspaceEvent(KeyEvent.SORTED_SET, popsFrom(request, "min") ? "zpopmin" : "zpopmax");
+            case "zadd" -> new KeyspaceEvent(KeyEvent.SORTED_SET, hasIncrOption(request) ? "zincr" : "zadd");
+            default -> {
+                Command command = CommandTable.find(request);
+                if (command == null || command.events().isEmpty()) {
+                    yield null;
+                }
+                yield isFirst ? command.events().getFirst() : command.events().getLast();
+            }
         };
     }
 
@@ -252,7 +181,7 @@ public final class KeyspaceNotifier {
             this.enabledEvents = enabledEvents;
         }
 
-        void publishAll(Event event, KeyChange change) {
+        void publishAll(KeyspaceEvent event, KeyChange change) {
             if (!change.existed() && change.exists()) {
                 publish(KeyEvent.NEW, "new");
             }
@@ -285,7 +214,7 @@ public final class KeyspaceNotifier {
         }
 
         /** Publishes one event for each group of fields or members with the same kind of change. */
-        private void publishFieldEvents(Event event, List<FieldChange> parts) {
+        private void publishFieldEvents(KeyspaceEvent event, List<FieldChange> parts) {
             Map<String, Set<String>> byEvent = new LinkedHashMap<>();
             for (FieldChange part : parts) {
                 byEvent.computeIfAbsent(event.fieldEventName(part.kind()), ignored -> new LinkedHashSet<>())

@@ -3,6 +3,8 @@ package io.murmur.redis.script;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.model.Glob;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.rdb.DumpException;
@@ -10,10 +12,7 @@ import io.murmur.redis.rdb.LibraryPayload;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
  * Implements {@code FCALL} and {@code FUNCTION}. Functions run like scripts, and their libraries are shared by the
  * whole cluster.
  */
-final class FunctionCommands {
+final class FunctionCommands implements CommandGroup {
 
     private static final String ENGINE = "LUA";
 
@@ -38,56 +37,18 @@ final class FunctionCommands {
         this.libraries = libraries;
     }
 
-    List<Command> commands() {
-        return List.of(
-                ScriptRunner.command("fcall", "7.0.0", "Calls a function.", this::call),
-                ScriptRunner.command("fcall_ro", "7.0.0", "Calls a read-only function.", this::call),
-                Command.container(
-                        "function",
-                        "7.0.0",
-                        "Manages function libraries.",
-                        writing("load", -3, "Loads a library on all nodes.", this::load),
-                        writing("delete", 3, "Deletes a library.", this::delete),
-                        writing("flush", -2, "Deletes all libraries.", this::flush),
-                        writing("restore", -3, "Restores libraries from a FUNCTION DUMP payload.", this::restore),
-                        reading("dump", 2, "Returns all libraries as one payload.", this::dump),
-                        reading("list", -2, "Lists the libraries.", this::list),
-                        reading("stats", 2, "Counts libraries and functions.", this::count),
-                        Command.keyless(
-                                        "function|kill",
-                                        2,
-                                        "7.0.0",
-                                        "Always returns NOTBUSY: functions time out automatically.",
-                                        call -> call.fail("NOTBUSY No scripts in execution right now."))
-                                .with(Flag.NOSCRIPT),
-                        Command.help(
-                                "function",
-                                "7.0.0",
-                                "LOAD [REPLACE] <code>",
-                                "    Load a library on all nodes.",
-                                "DELETE <library>",
-                                "    Delete a library.",
-                                "FLUSH [ASYNC|SYNC]",
-                                "    Delete all libraries.",
-                                "LIST [LIBRARYNAME <pattern>] [WITHCODE]",
-                                "    Return the libraries and their functions.",
-                                "STATS",
-                                "    Return the number of libraries and functions.",
-                                "DUMP",
-                                "    Return all libraries as one payload, in Redis' format.",
-                                "RESTORE <payload> [FLUSH|APPEND|REPLACE]",
-                                "    Restore libraries from a payload. FLUSH deletes all libraries first,",
-                                "    APPEND (default) fails if a library exists, REPLACE overwrites it.")));
-    }
-
-    private static Command writing(String name, int arity, String summary, Command.Handler handler) {
-        return Command.writing("function|" + name, arity, KeyPositions.NONE, "7.0.0", summary, handler)
-                .with(Flag.NOSCRIPT);
-    }
-
-    private static Command reading(String name, int arity, String summary, Command.Handler handler) {
-        return Command.reading("function|" + name, arity, KeyPositions.NONE, "7.0.0", summary, handler)
-                .with(Flag.NOSCRIPT);
+    @Override
+    public void register(CommandHandlers handlers) {
+        handlers.add("fcall", this::call);
+        handlers.add("fcall_ro", this::call);
+        handlers.add("function|load", this::load);
+        handlers.add("function|delete", this::delete);
+        handlers.add("function|flush", this::flush);
+        handlers.add("function|restore", this::restore);
+        handlers.add("function|dump", this::dump);
+        handlers.add("function|list", this::list);
+        handlers.add("function|stats", this::count);
+        handlers.add("function|kill", call -> call.fail("NOTBUSY No scripts in execution right now."));
     }
 
     private void call(CommandCall call) {

@@ -4,14 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,59 +66,18 @@ public final class ScriptCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        List<Command> commands = new ArrayList<>(functions.commands());
-        commands.addAll(List.of(
-                ScriptRunner.command("eval", "2.6.0", "Runs a Lua script.", this::eval),
-                ScriptRunner.command("eval_ro", "7.0.0", "Runs a read-only Lua script.", this::eval),
-                ScriptRunner.command("evalsha", "2.6.0", "Runs a stored Lua script by SHA-1 digest.", this::evalSha),
-                ScriptRunner.command(
-                        "evalsha_ro", "7.0.0", "Runs a stored read-only Lua script by SHA-1 digest.", this::evalSha),
-                Command.container(
-                        "script",
-                        "2.6.0",
-                        "Manages stored Lua scripts.",
-                        Command.writing("script|load", 3, KeyPositions.NONE, "2.6.0", "Stores a script.", this::load)
-                                .with(Flag.NOSCRIPT),
-                        Command.reading(
-                                        "script|exists",
-                                        -3,
-                                        KeyPositions.NONE,
-                                        "2.6.0",
-                                        "Checks whether scripts are stored.",
-                                        this::exist)
-                                .with(Flag.NOSCRIPT),
-                        Command.reading(
-                                        "script|show",
-                                        3,
-                                        KeyPositions.NONE,
-                                        "8.0.0",
-                                        "Returns the text of a script.",
-                                        this::show)
-                                .with(Flag.NOSCRIPT),
-                        Command.writing(
-                                        "script|flush",
-                                        -2,
-                                        KeyPositions.NONE,
-                                        "2.6.0",
-                                        "Deletes the stored scripts.",
-                                        this::flush)
-                                .with(Flag.NOSCRIPT),
-                        Command.keyless(
-                                        "script|kill",
-                                        2,
-                                        "2.6.0",
-                                        "Always returns NOTBUSY: scripts time out automatically.",
-                                        call -> call.fail("NOTBUSY No scripts in execution right now."))
-                                .with(Flag.NOSCRIPT),
-                        Command.keyless(
-                                        "script|debug",
-                                        3,
-                                        "3.2.0",
-                                        "Not supported.",
-                                        call -> call.fail("ERR SCRIPT DEBUG is not supported"))
-                                .with(Flag.NOSCRIPT))));
-        return commands;
+    public void register(CommandHandlers handlers) {
+        functions.register(handlers);
+        handlers.add("eval", this::eval);
+        handlers.add("eval_ro", this::eval);
+        handlers.add("evalsha", this::evalSha);
+        handlers.add("evalsha_ro", this::evalSha);
+        handlers.add("script|load", this::load);
+        handlers.add("script|exists", this::exist);
+        handlers.add("script|show", this::show);
+        handlers.add("script|flush", this::flush);
+        handlers.add("script|kill", call -> call.fail("NOTBUSY No scripts in execution right now."));
+        handlers.add("script|debug", call -> call.fail("ERR SCRIPT DEBUG is not supported"));
     }
 
     private void eval(CommandCall call) {

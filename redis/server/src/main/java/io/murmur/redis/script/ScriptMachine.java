@@ -9,9 +9,8 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.script.ScriptWatchdog.LimitExceededException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import io.murmur.redis.session.TextResource;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -153,7 +152,7 @@ final class ScriptMachine {
     private @Nullable RuntimeException thrown;
 
     private ScriptMachine() {
-        lua.load(prelude(), "=prelude");
+        lua.load(TextResource.read(ScriptMachine.class, "prelude.lua").getBytes(StandardCharsets.UTF_8), "=prelude");
         lua.push(machine -> call(machine, CommandExecutor::call, true));
         lua.push(machine -> call(machine, CommandExecutor::call, false));
         lua.push(machine -> {
@@ -201,14 +200,6 @@ final class ScriptMachine {
 
     private static void writeLog(String message) {
         LOG.info("Lua script log: {}", message);
-    }
-
-    private static byte[] prelude() {
-        try (InputStream in = Objects.requireNonNull(ScriptMachine.class.getResourceAsStream("prelude.lua"))) {
-            return in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**

@@ -7,10 +7,8 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.ResolvedCommand;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -30,15 +28,6 @@ final class ScriptRunner {
 
     ScriptMachine.Pool machines() {
         return machines;
-    }
-
-    /** Defines a command of the form {@code NAME script numkeys [key ...] [arg ...]}. */
-    static Command command(String name, String since, String summary, Command.Handler handler) {
-        KeyPositions keys = KeyPositions.counted(KEY_COUNT_INDEX);
-        Command command = name.endsWith("_ro")
-                ? Command.reading(name, -3, keys, since, summary, handler)
-                : Command.readWrite(name, -3, keys, since, summary, handler);
-        return command.with(Flag.NOSCRIPT, Flag.MOVABLEKEYS);
     }
 
     /**
@@ -155,7 +144,7 @@ final class ScriptRunner {
                             ? Reply.error("ERR Wrong number of args calling Redis command from script")
                             : e.reply();
         }
-        if (command.command().flags().contains(Flag.NOSCRIPT)) {
+        if (command.command().has(Flag.NOSCRIPT)) {
             return Reply.error("ERR This Redis command is not allowed from script");
         }
         if (!mayWrite && !command.command().isReadOnly()) {

@@ -45,9 +45,6 @@ final class CommandBatch {
     /** The limit for later runs. Dropping a command then wastes its earlier runs and the locks on its keys. */
     private static final long MAX_RERUN_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** The commands that write at the connection's write level, if they have no condition. */
-    private static final Set<String> PLAIN_WRITES = Set.of("set", "setex", "psetex", "mset", "del", "unlink");
-
     private static final Reply ABANDONED =
             Reply.error("TIMEOUT the client disconnected, or the node was cut off, while the command was waiting;"
                     + " the command had no effect");
@@ -80,7 +77,7 @@ final class CommandBatch {
 
     /** Returns whether a command uses the serial level even when it runs alone. */
     static boolean isAtomic(Command command) {
-        return command.isScript() || (!command.isReadOnly() && !PLAIN_WRITES.contains(command.name()));
+        return command.isScript() || (!command.isReadOnly() && !command.has(Command.Flag.PLAIN_WRITE));
     }
 
     /** Returns whether the batch may access any key. */

@@ -87,7 +87,7 @@ final class CommandBatcher {
             // The first run shows which keys the script uses.
             return session.scripts().contains(next.request());
         }
-        if (next.isExclusive() || command.flags().contains(Flag.NOSCRIPT)) {
+        if (next.isExclusive() || command.has(Flag.NOSCRIPT)) {
             return false;
         }
         if (command.isReadOnly() && next.cache().events().contains(KeyEvent.MISS)) {

@@ -19,30 +19,12 @@ import io.murmur.security.SecretHash;
 import io.murmur.security.User;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a request to its command, cache and consistency levels, and checks that the client may run it on this node.
  */
 final class CommandResolver {
-
-    /** The commands whose values may be too large for a cell. */
-    private static final Set<String> STRING_WRITES = Set.of(
-            "set",
-            "setnx",
-            "setex",
-            "psetex",
-            "getset",
-            "mset",
-            "msetnx",
-            "msetex",
-            "append",
-            "setrange",
-            "restore",
-            "restore-asking");
-
-    private static final Set<String> SLOT_MAP_COMMANDS = Set.of("cluster|slots", "cluster|shards", "cluster|nodes");
 
     private final RespServer server;
     private final ClientSession session;
@@ -79,7 +61,7 @@ final class CommandResolver {
                 throw new CommandException("ERR MURMUR WITH cannot be nested");
             }
         }
-        if (inner.bytes() > Limits.VALUE_CEILING_BYTES && !STRING_WRITES.contains(command.name())) {
+        if (inner.bytes() > Limits.VALUE_CEILING_BYTES && !command.has(Command.Flag.LARGE_VALUES)) {
             checkFlatArguments(inner);
         }
         List<byte[]> keys = command.keys().of(inner);
@@ -93,7 +75,7 @@ final class CommandResolver {
             server.statistics().of(command).reject();
             throw new CommandException("LOADING " + notReady);
         }
-        if (keys.isEmpty() && SLOT_MAP_COMMANDS.contains(command.name())) {
+        if (keys.isEmpty() && command.has(Command.Flag.SLOT_MAP)) {
             server.redirects().recordRefresh();
         }
         String moved = keys.isEmpty() ? null : redirect(command, keys.get(0));
@@ -160,7 +142,7 @@ final class CommandResolver {
         } catch (CommandException e) {
             throw new CommandException(SessionErrors.NO_AUTH);
         }
-        if (!command.flags().contains(Command.Flag.NO_AUTH)) {
+        if (!command.has(Command.Flag.NO_AUTH)) {
             server.statistics().of(command).reject();
             server.audit().recordRejection(session, "sent a command without logging in");
             throw new CommandException(SessionErrors.NO_AUTH);

@@ -1,6 +1,7 @@
 package io.murmur.redis.server;
 
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.Command;
 import io.murmur.security.InsecureClients;
 import io.murmur.security.Permission;
 import io.murmur.security.Security;
@@ -9,7 +10,6 @@ import io.murmur.transport.Addresses;
 import io.murmur.transport.Tls;
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class ConnectionAuth {
-
-    /** The commands that clients send as part of their handshake. */
-    private static final Set<String> HANDSHAKE_COMMANDS = Set.of("hello", "auth", "client|setname", "client|setinfo");
 
     /** Slightly longer than the connect timeout of clients (10 s in Lettuce). */
     private static final long CONNECTING_NANOS = TimeUnit.SECONDS.toNanos(12);
@@ -88,8 +85,8 @@ final class ConnectionAuth {
     }
 
     /** Records that the client has sent a command. */
-    void onCommand(String command) {
-        if (!hasSentCommand && !HANDSHAKE_COMMANDS.contains(command)) {
+    void onCommand(Command command) {
+        if (!hasSentCommand && !command.has(Command.Flag.HANDSHAKE)) {
             hasSentCommand = true;
         }
         Security security = server.security();
@@ -99,8 +96,9 @@ final class ConnectionAuth {
     }
 
     /** Records the connection if {@code security: on} would have rejected the command. */
-    private void recordIfInsecure(Security security, String command) {
-        boolean mayLogInNext = HANDSHAKE_COMMANDS.contains(command) || command.equals("quit");
+    private void recordIfInsecure(Security security, Command command) {
+        boolean mayLogInNext =
+                command.has(Command.Flag.HANDSHAKE) || command.name().equals("quit");
         boolean lacksTls = !Tls.isUsedBy(channel);
         boolean lacksLogin = session.user() == null && !mayLogInNext;
         isClassified = !mayLogInNext;

@@ -217,7 +217,7 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
     }
 
     boolean isBlocking() {
-        return resolved != null && resolved.command().flags().contains(Command.Flag.BLOCKING);
+        return resolved != null && resolved.command().has(Command.Flag.BLOCKING);
     }
 
     boolean isExclusive() {

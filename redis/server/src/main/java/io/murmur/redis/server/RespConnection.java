@@ -516,7 +516,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         isCountingForCluster = (isCountingForCluster || lastCommand.equals("cluster|nodes"))
                 && countsForCluster(next.command().name());
         lastCommand = next.command().name();
-        auth.onCommand(lastCommand);
+        auth.onCommand(next.command());
         pipeline.add(pending, next);
         requests.onStarted(pending.reservedBytes());
         server.tracking().beforeCommand(session, next);

@@ -4,6 +4,8 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,40 +30,43 @@ public record KeyPositions(
         List<String> patterns,
         boolean followStreamsKeyword) {
 
-    public static final KeyPositions NONE = new KeyPositions(0, 0, 0);
-    public static final KeyPositions ONE = new KeyPositions(1, 1, 1);
-    public static final KeyPositions TWO = new KeyPositions(1, 2, 1);
-    /** Every argument after the command name is a key. */
-    public static final KeyPositions ALL = new KeyPositions(1, -1, 1);
-    /** The arguments are alternating keys and values. */
-    public static final KeyPositions PAIRS = new KeyPositions(1, -1, 2);
-    /** The key is the first argument after the subcommand. */
-    public static final KeyPositions AFTER_SUBCOMMAND = new KeyPositions(2, 2, 1);
+    private static final List<String> SORT_PATTERNS = List.of("BY", "GET");
+    private static final KeyOption SORT_STORE =
+            new KeyOption(Set.of("STORE"), 2, Map.of("LIMIT", 2, "BY", 1, "GET", 1));
 
-    /** The keys of {@code XREAD} and {@code XREADGROUP}. */
-    public static final KeyPositions STREAMS = new KeyPositions(0, 0, 0, 0, null, List.of(), true);
-
-    public KeyPositions(int first, int last, int step) {
-        this(first, last, step, 0);
+    /** Parses the column {@code keys} of the {@link CommandTable}. */
+    static KeyPositions parse(String text, int arity) {
+        return switch (text) {
+            case "-" -> new KeyPositions(0, 0, 0, 0, null, List.of(), false);
+            case "streams" -> new KeyPositions(0, 0, 0, 0, null, List.of(), true);
+            case "sort" -> firstKeyAnd(SORT_STORE, SORT_PATTERNS);
+            case "sort_ro" -> firstKeyAnd(null, SORT_PATTERNS);
+            case "radius" ->
+                firstKeyAnd(new KeyOption(Set.of("STORE", "STOREDIST"), -arity, Map.of("COUNT", 1)), List.of());
+            default -> parseIndexes(text);
+        };
     }
 
-    public KeyPositions(int first, int last, int step, int count) {
-        this(first, last, step, count, null, List.of(), false);
+    private static KeyPositions firstKeyAnd(@Nullable KeyOption option, List<String> patterns) {
+        return new KeyPositions(1, 1, 1, 0, option, patterns, false);
     }
 
-    /** Describes keys that follow a {@code numkeys} argument at the given index. */
-    public static KeyPositions counted(int count) {
-        return new KeyPositions(0, 0, 1, count);
-    }
-
-    /** Returns a copy that also includes the key of an option. */
-    public KeyPositions with(KeyOption named) {
-        return new KeyPositions(first, last, step, count, named, patterns, followStreamsKeyword);
-    }
-
-    /** Returns a copy in which the given options take key patterns. */
-    public KeyPositions withPatterns(String... options) {
-        return new KeyPositions(first, last, step, count, option, List.of(options), followStreamsKeyword);
+    private static KeyPositions parseIndexes(String text) {
+        String[] indexesAndStep = text.split("/", 2);
+        int step = indexesAndStep.length == 1 ? 1 : Integer.parseInt(indexesAndStep[1]);
+        int first = 0;
+        int last = 0;
+        int count = 0;
+        for (String item : indexesAndStep[0].split(",", 2)) {
+            if (item.startsWith("n")) {
+                count = Integer.parseInt(item.substring(1));
+            } else {
+                int dots = item.indexOf("..");
+                first = Integer.parseInt(dots < 0 ? item : item.substring(0, dots));
+                last = dots < 0 ? first : Integer.parseInt(item.substring(dots + 2));
+            }
+        }
+        return new KeyPositions(first, last, step, count, null, List.of(), false);
     }
 
     /** Returns whether all keys of the command can be determined from its arguments. */

@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -24,26 +23,6 @@ public final class QueuedTransaction {
 
     /** Maximum number of watched keys per connection. */
     private static final int MAX_WATCHED_KEYS = 100_000;
-
-    /** The commands that run immediately between {@code MULTI} and {@code EXEC}. */
-    private static final Set<String> NOT_QUEUED = Set.of("multi", "exec", "discard", "watch", "quit", "reset");
-
-    /** The commands that are rejected in a transaction, because they would change the meaning of later commands. */
-    private static final Set<String> FORBIDDEN = Set.of(
-            "hello",
-            "auth",
-            "murmur|cache",
-            "murmur|level",
-            "himport|prepare",
-            "himport|discard",
-            "himport|discardall",
-            "subscribe",
-            "psubscribe",
-            "ssubscribe",
-            "unsubscribe",
-            "punsubscribe",
-            "sunsubscribe",
-            "monitor");
 
     /** Limits the total size of the commands queued by all connections. Thread-safe. */
     public static final class QueueBudget {
@@ -96,7 +75,7 @@ public final class QueuedTransaction {
 
     /** Returns whether a command must be queued instead of run. */
     public boolean shouldQueue(Command command) {
-        return isOpen && !NOT_QUEUED.contains(command.name());
+        return isOpen && !command.has(Command.Flag.NOT_QUEUED);
     }
 
     /** Queues a command if the transaction requires it, and otherwise runs it. */
@@ -115,7 +94,7 @@ public final class QueuedTransaction {
 
     /** Queues a command, and returns {@code QUEUED} or an error reply. */
     Reply queue(ResolvedCommand command, QueueBudget sharedBudget) {
-        if (FORBIDDEN.contains(command.command().name())) {
+        if (command.command().has(Command.Flag.NO_MULTI)) {
             return reject("ERR Command not allowed inside a transaction");
         }
         long addedBytes = command.request().bytes();

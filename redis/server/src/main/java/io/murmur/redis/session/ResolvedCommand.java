@@ -30,9 +30,7 @@ public record ResolvedCommand(
 
     /** Returns whether the command must not run concurrently with other commands of its connection. */
     public boolean isExclusive() {
-        return keyHashes.length == 0
-                || !command.keys().coversAllKeys()
-                || command.flags().contains(Command.Flag.BLOCKING);
+        return keyHashes.length == 0 || !command.keys().coversAllKeys() || command.has(Command.Flag.BLOCKING);
     }
 
     /**

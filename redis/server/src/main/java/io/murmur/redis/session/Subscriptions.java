@@ -43,18 +43,6 @@ public final class Subscriptions {
     /** Maximum number of subscriptions per connection, of all kinds combined. */
     private static final int MAX_SUBSCRIPTIONS = 10_000;
 
-    /** The commands that a RESP2 subscriber may send. Other replies would be indistinguishable from messages. */
-    private static final Set<String> ALLOWED_WHILE_SUBSCRIBED = Set.of(
-            "subscribe",
-            "unsubscribe",
-            "psubscribe",
-            "punsubscribe",
-            "ssubscribe",
-            "sunsubscribe",
-            "ping",
-            "quit",
-            "reset");
-
     private final Map<Kind, Set<String>> names = new EnumMap<>(Kind.class);
 
     /** The total number of subscriptions, cached because every command checks it. */
@@ -115,7 +103,7 @@ public final class Subscriptions {
      * @throws CommandException if the connection is subscribed and the command is not allowed in that state
      */
     public void check(Command command) {
-        if (isSubscribed() && !ALLOWED_WHILE_SUBSCRIBED.contains(command.name())) {
+        if (isSubscribed() && !command.has(Command.Flag.SUBSCRIBER)) {
             throw new CommandException("ERR Can't execute '" + command.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }

@@ -6,7 +6,6 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Key;
 import io.murmur.protocol.Failure;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.data.CommandLine;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +94,7 @@ class BlockingCallTest {
         CompletableFuture<String> popped = redis.block("BLPOP k other 0");
         redis.keyspace.failReads(1000, TIMEOUT);
         CompletableFuture<Boolean> nextWaiterIsWoken = new CompletableFuture<>();
-        redis.waiters.add(CommandFamily.LIST, List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true), 1);
+        redis.waiters.add("list", List.of(Key.of("test", "k")), () -> nextWaiterIsWoken.complete(true), 1);
 
         redis.waiters.wake(Key.of("test", "k"));
 
@@ -134,7 +133,7 @@ class BlockingCallTest {
     void popTriesAgainIfAnEarlierKeyAppearsForAnotherWaiter() {
         CommandLine worker = new CommandLine();
         CommandLine producer = new CommandLine(worker.keyspace);
-        worker.waiters.add(CommandFamily.LIST, List.of(Key.of("test", "urgent")), () -> {}, 1);
+        worker.waiters.add("list", List.of(Key.of("test", "urgent")), () -> {}, 1);
         CompletableFuture<String> popped = worker.block("BLPOP urgent normal 0");
         assertThat(popped).isNotDone();
 

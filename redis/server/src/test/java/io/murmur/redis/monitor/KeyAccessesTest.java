@@ -7,14 +7,14 @@ import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import org.junit.jupiter.api.Test;
 
 class KeyAccessesTest {
 
-    private static final Command GET = Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {});
+    private static final Command GET = CommandTable.get("get");
 
     @Test
     void estimatesTheAccessesOfALongScript() {

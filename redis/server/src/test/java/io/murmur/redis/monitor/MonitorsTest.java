@@ -8,7 +8,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubConnection;
@@ -39,7 +39,7 @@ class MonitorsTest {
             });
 
     private static ResolvedCommand set(String value) {
-        Command set = Command.writing("set", 3, KeyPositions.ONE, "", "", call -> {});
+        Command set = CommandTable.get("set");
         CommandRequest request = CommandRequest.of("SET", "key", value);
         return new ResolvedCommand(set, request, Levels.CACHE_DEFAULTS, CacheSettings.named("test"), new int[0]);
     }

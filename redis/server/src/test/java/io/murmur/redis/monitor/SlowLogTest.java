@@ -8,9 +8,10 @@ import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.redis.session.StubCommands;
 import io.murmur.redis.session.StubConnection;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
@@ -31,10 +32,9 @@ class SlowLogTest {
     }
 
     private SlowRequest request(String... arguments) {
-        boolean hasKey = arguments[0].equals("get");
-        Command command = hasKey
-                ? Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {})
-                : Command.keyless(arguments[0].equals("config") ? "config|set" : arguments[0], -1, "", "", call -> {});
+        String name = arguments[0].equals("config") ? "config|set" : arguments[0];
+        Command command =
+                arguments[0].equals("get") ? CommandTable.get("get") : StubCommands.of(name + " -1 - - -", call -> {});
         return SlowRequest.of(
                 new ResolvedCommand(
                         command, CommandRequest.of(arguments), Levels.CACHE_DEFAULTS, session.cache(), new int[0]),

@@ -12,7 +12,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubConnection;
@@ -31,7 +31,7 @@ class InvalidationOrderTest {
 
     private static final CacheSettings CACHE = CacheSettings.named("default");
     private static final Version VERSION = Version.before(1000);
-    private static final Command GET = Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {});
+    private static final Command GET = CommandTable.get("get");
     private static final TrackingState.Options DEFAULT =
             new TrackingState.Options(0, null, TrackingState.Mode.ALL, false);
     private static final TrackingState.Options BROADCAST =

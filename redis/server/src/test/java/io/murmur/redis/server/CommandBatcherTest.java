@@ -3,7 +3,6 @@ package io.murmur.redis.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.reflect.Reflection;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitCause;
@@ -12,8 +11,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.Failure;
-import io.murmur.redis.command.CommandFamily;
-import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.connection.TransactionCommands;
 import io.murmur.redis.command.data.DataCommands;
@@ -30,8 +28,9 @@ import io.murmur.redis.script.ScriptCommands;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.StubCommands;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
 import io.netty.buffer.ByteBuf;
@@ -53,6 +52,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,13 +72,7 @@ class CommandBatcherTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final Keyspace keyspace = new CallKeyspace(
             Reflection.newProxy(Keyspace.class, (proxy, method, arguments) -> hold(method, arguments)), databases());
-    private final Commands commands = new Commands(ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
-            .put(CommandFamily.TRANSACTION, new TransactionCommands(keyspace))
-            .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keyspace))
-            .putAll(DataCommands.of(
-                    keyspace, databases(), 1 << 20, new KeyWaiters(watched -> {}), key -> -1, new Random(1)))
-            .put(CommandFamily.STRING, this::stubCommands)
-            .build());
+    private final Commands commands = commands();
     private final Statistics statistics = new Statistics(commands, new SlowLog(Duration.ofDays(1)));
     private final StubHost host = new StubHost(keyspace);
     private final RespConnection connection = new RespServer(
@@ -101,6 +95,15 @@ class CommandBatcherTest {
                 (selected, key) -> selected);
     }
 
+    private Commands commands() {
+        CommandHandlers handlers = new CommandHandlers();
+        handlers.addAll(List.of(new TransactionCommands(keyspace), ScriptCommands.withoutLibraryCache(keyspace)));
+        handlers.addAll(DataCommands.of(
+                keyspace, databases(), 1 << 20, new KeyWaiters(watched -> {}), key -> -1, new Random(1)));
+        return new Commands(Stream.concat(handlers.commands().stream(), stubCommands().stream())
+                .toList());
+    }
+
     private List<Command> stubCommands() {
         Command.Handler writeAndFail = call -> keyspace.put(call, call.request().argument(1), new byte[1], 0, () -> {
             throw new CommandException("ERR after a write");
@@ -110,10 +113,11 @@ class CommandBatcherTest {
             call.reply(Reply.OK);
         };
         return List.of(
-                Command.keyless("ping", 1, "", "", call -> call.reply(Reply.OK)),
-                Command.writing("slow", 2, KeyPositions.ONE, "", "", slow),
-                Command.writing("halfway", 2, KeyPositions.ONE, "", "", writeAndFail)
-                        .wrappedBy(keyspace::atomically));
+                CommandTable.get("ping").withHandler(call -> call.reply(Reply.OK)),
+                StubCommands.of("slow 2 1 w write", slow),
+                StubCommands.of(
+                        "halfway 2 1 w write",
+                        call -> keyspace.runAtomically(call, call.request().arguments(1), writeAndFail)));
     }
 
     private @Nullable Object hold(Method method, Object @Nullable [] arguments) {

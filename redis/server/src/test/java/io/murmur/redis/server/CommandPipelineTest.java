@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import java.time.Duration;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class CommandPipelineTest {
 
     private static final ResolvedCommand GET = new ResolvedCommand(
-            Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {}),
+            CommandTable.get("get"),
             CommandRequest.of("get", "a"),
             Levels.CACHE_DEFAULTS,
             CacheSettings.named("test"),

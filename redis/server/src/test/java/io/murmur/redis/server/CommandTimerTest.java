@@ -3,9 +3,7 @@ package io.murmur.redis.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ImmutableListMultimap;
 import io.murmur.model.CacheSettings;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.monitor.CommandObserver;
 import io.murmur.redis.monitor.SlowLog;
@@ -14,7 +12,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.StubConnection;
@@ -26,8 +24,8 @@ import org.junit.jupiter.api.Test;
 
 class CommandTimerTest {
 
-    private final Command get = Command.reading("get", 2, KeyPositions.ONE, "", "", call -> {});
-    private final Commands commands = new Commands(ImmutableListMultimap.of(CommandFamily.STRING, () -> List.of(get)));
+    private final Command get = CommandTable.get("get");
+    private final Commands commands = new Commands(List.of(get));
     private final Statistics statistics = new Statistics(commands, new SlowLog(Duration.ofDays(1)));
     private final CommandObserver observer = statistics.observer();
     private final ClientSession session =

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.common.collect.ImmutableListMultimap;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.fixtures.Await;
 import io.murmur.model.Slots;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
 import io.murmur.redis.monitor.SlowLog;
@@ -23,7 +21,8 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
+import io.murmur.redis.session.StubCommands;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
@@ -73,7 +72,7 @@ class RespConnectionTest {
     private static final byte[] SMALL_VALUE = new byte[1000];
 
     /** Stub writes complete later, so they cannot run in a transaction. {@link CommandBatcherTest} has real ones. */
-    private static final Command.Flag UNBATCHED = Command.Flag.NOSCRIPT;
+    private static final String UNBATCHED = "write,noscript";
 
     private final Map<String, CommandCall> started = new LinkedHashMap<>();
     private final List<Integer> prefetchSizes = new ArrayList<>();
@@ -81,28 +80,24 @@ class RespConnectionTest {
     private long writeTimeoutNanos = Long.MAX_VALUE;
 
     private final List<Command> stubCommands = List.of(
-            Command.keyless("hello", -1, "", "", call -> call.reply(Reply.OK)),
-            Command.keyless("ping", 1, "", "", call -> call.reply(new Reply.Simple("PONG"))),
-            Command.reading("get", 2, KeyPositions.ONE, "", "", this::start),
-            Command.writing("set", -2, KeyPositions.ONE, "", "", this::start).with(UNBATCHED),
-            Command.reading("mget", -2, KeyPositions.ALL, "", "", this::start),
-            Command.writing("del", -2, KeyPositions.ALL, "", "", this::start).with(UNBATCHED),
-            Command.keyless("all", 1, "", "", this::start),
-            Command.reading("long", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(LARGE_VALUE))),
-            Command.reading("xread", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(LARGE_VALUE)))
-                    .with(Command.Flag.BLOCKING),
-            Command.reading("short", 2, KeyPositions.ONE, "", "", call -> call.reply(new Reply.Bulk(SMALL_VALUE))),
-            Command.keyless("fail", 1, "", "", call -> {
+            CommandTable.get("hello").withHandler(call -> call.reply(Reply.OK)),
+            CommandTable.get("ping").withHandler(call -> call.reply(new Reply.Simple("PONG"))),
+            CommandTable.get("get").withHandler(this::start),
+            StubCommands.of("set -2 1 w " + UNBATCHED, this::start),
+            CommandTable.get("mget").withHandler(this::start),
+            StubCommands.of("del -2 1..-1 w " + UNBATCHED, this::start),
+            StubCommands.of("all 1 - - -", this::start),
+            StubCommands.of("long 2 1 r readonly", call -> call.reply(new Reply.Bulk(LARGE_VALUE))),
+            StubCommands.of("xread 2 1 r readonly,blocking", call -> call.reply(new Reply.Bulk(LARGE_VALUE))),
+            StubCommands.of("short 2 1 r readonly", call -> call.reply(new Reply.Bulk(SMALL_VALUE))),
+            StubCommands.of("fail 1 - - -", call -> {
                 throw new IllegalStateException("on purpose");
             }),
-            Command.container(
-                    "client", "", "", List.of(Command.keyless("client|reply", 3, "", "", RespConnectionTest::reply))),
-            Command.container(
-                    "cluster",
-                    "",
-                    "",
-                    List.of(Command.keyless("cluster|nodes", 2, "", "", call -> call.reply(Reply.OK)))),
-            Command.keyless("quit", 1, "", "", call -> {
+            CommandTable.get("client"),
+            CommandTable.get("client|reply").withHandler(RespConnectionTest::reply),
+            CommandTable.get("cluster"),
+            CommandTable.get("cluster|nodes").withHandler(call -> call.reply(Reply.OK)),
+            CommandTable.get("quit").withHandler(call -> {
                 call.session().connection().closeAfterReplies();
                 call.reply(Reply.OK);
             }));
@@ -134,7 +129,7 @@ class RespConnectionTest {
     }
 
     private RespServer server(int maxConnections, @Nullable Security security, ProcessPauseDetector detector) {
-        Commands commands = new Commands(ImmutableListMultimap.of(CommandFamily.STRING, () -> stubCommands));
+        Commands commands = new Commands(stubCommands);
         RespServer.Host host = new StubHost(new InMemoryKeyspace()) {
             @Override
             public @Nullable String notReadyBecause() {

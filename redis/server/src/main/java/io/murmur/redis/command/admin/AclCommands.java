@@ -3,6 +3,7 @@ package io.murmur.redis.command.admin;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.Commands;
@@ -12,7 +13,6 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Security;
 import io.murmur.security.User;
@@ -68,52 +68,19 @@ public final class AclCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(Command.container(
-                "acl",
-                "6.0.0",
-                "Inspects users and their permissions.",
-                forAll("whoami", 2, "Returns the connection's user name.", this::whoAmI),
-                forAll("cat", -2, "Lists the ACL categories, or the commands in a category.", this::categories),
-                forAll("genpass", -2, "Generates a secure random password.", this::password),
-                forAdmins("users", 2, "Lists the user names.", this::names),
-                forAdmins("list", 2, "Lists each user's permissions as ACL rules.", this::list),
-                forAdmins("getuser", 3, "Returns a user's global and per-cache permissions.", this::user),
-                forAdmins("dryrun", -4, "Checks whether a user may run a command.", this::dryRun),
-                forAdmins("log", -2, "Lists denied commands and failed logins on this node.", this::log),
-                forAdmins("load", 2, "Reloads this node's users file.", this::load),
-                forAdmins("save", 2, "Not supported: edit the users file.", this::rejectChange),
-                forAdmins("setuser", -3, "Not supported: edit the users file.", this::rejectChange),
-                forAdmins("deluser", -3, "Not supported: edit the users file.", this::rejectChange),
-                Command.help(
-                        "acl",
-                        "6.0.0",
-                        "CAT [<category>]",
-                        "    List the categories of commands, or the commands of one.",
-                        "DRYRUN <username> <command> [<arg> ...]",
-                        "    Check whether the user may run the command, without running it.",
-                        "GENPASS [<bits>]",
-                        "    Generate a random password (default: 256 bits).",
-                        "GETUSER <username>",
-                        "    Return the user's permissions.",
-                        "LIST",
-                        "    List the permissions of all users.",
-                        "LOAD",
-                        "    Reload the users file now. Otherwise changes apply within a few seconds.",
-                        "LOG [<count> | RESET]",
-                        "    Show or clear the log of denied commands and failed logins.",
-                        "USERS",
-                        "    List the names of users.",
-                        "WHOAMI",
-                        "    Return the user of this connection.")));
-    }
-
-    private static Command forAll(String name, int arity, String summary, Command.Handler handler) {
-        return Command.keyless("acl|" + name, arity, "6.0.0", summary, handler).with(Flag.NOSCRIPT);
-    }
-
-    private static Command forAdmins(String name, int arity, String summary, Command.Handler handler) {
-        return forAll(name, arity, summary, handler).with(Flag.ADMIN);
+    public void register(CommandHandlers handlers) {
+        handlers.add("acl|whoami", this::whoAmI);
+        handlers.add("acl|cat", this::categories);
+        handlers.add("acl|genpass", this::password);
+        handlers.add("acl|users", this::names);
+        handlers.add("acl|list", this::list);
+        handlers.add("acl|getuser", this::user);
+        handlers.add("acl|dryrun", this::dryRun);
+        handlers.add("acl|log", this::log);
+        handlers.add("acl|load", this::load);
+        handlers.add("acl|save", this::rejectChange);
+        handlers.add("acl|setuser", this::rejectChange);
+        handlers.add("acl|deluser", this::rejectChange);
     }
 
     // ---- subcommands available to all users
@@ -136,10 +103,9 @@ public final class AclCommands implements CommandGroup {
         if (!CommandCategories.NAMES.contains(category)) {
             throw new CommandException("ERR Unknown category '" + request.truncated(2) + "'");
         }
-        Commands all = commands.get();
         call.reply(Reply.arrayOf(
-                all.allWithSubcommands().stream()
-                        .filter(command -> CommandCategories.of(command, all).contains("@" + category))
+                commands.get().allWithSubcommands().stream()
+                        .filter(command -> CommandCategories.of(command).contains("@" + category))
                         .map(Command::name)
                         .toList(),
                 Reply::bulk));

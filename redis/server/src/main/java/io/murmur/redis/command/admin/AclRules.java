@@ -37,7 +37,7 @@ record AclRules(String keys, String channels, String commands) {
                 continue;
             }
             boolean isPermitted = CommandPermissions.denialMessage(command, user, cache) == null;
-            boolean isAdminCommand = CommandCategories.of(command, all).contains("@admin");
+            boolean isAdminCommand = CommandCategories.of(command).contains("@admin");
             if (isPermitted && isAdminCommand) {
                 permitted.append(" +").append(command.name());
             } else if (!isPermitted && !isAdminCommand && !command.keys().hasKeys()) {

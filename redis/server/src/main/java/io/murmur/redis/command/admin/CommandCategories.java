@@ -1,14 +1,12 @@
 package io.murmur.redis.command.admin;
 
-import io.murmur.redis.command.CommandFamily;
-import io.murmur.redis.command.Commands;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Command.Flag;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Assigns commands to the ACL categories of Redis 7. */
+/** Derives the ACL categories of Redis 7 from the flags and the declared categories of a command. */
 final class CommandCategories {
 
     /** All Redis categories, in Redis' order. Some are empty in Murmur. */
@@ -35,76 +33,28 @@ final class CommandCategories {
             "transaction",
             "scripting");
 
-    /** Commands that Redis restricts to administrators but Murmur allows for every user. */
-    private static final Set<String> ADMIN_IN_REDIS = Set.of(
-            "client|no-evict",
-            "client|pause",
-            "client|unpause",
-            "cluster|count-failure-reports",
-            "cluster|replicas",
-            "cluster|slaves",
-            "pfdebug",
-            "role");
-
-    private static final Set<String> DANGEROUS =
-            Set.of("flushall", "flushdb", "info", "keys", "restore", "restore-asking", "sort", "sort_ro");
-
-    /** Commands in the connection category that belong to another command family. */
-    private static final Set<String> CONNECTION_COMMANDS =
-            Set.of("asking", "command", "readonly", "readwrite", "wait", "waitaof");
-
-    private static final Set<String> SORTING = Set.of("sort", "sort_ro");
-
     private CommandCategories() {}
 
     /** Returns the ACL categories of a command, each prefixed with an at sign. */
-    static Set<String> of(Command command, Commands all) {
-        if (command.requiresSubcommand()) {
-            return Set.of("@slow");
-        }
-        String name = command.name();
-        Set<Flag> flags = command.flags();
-        CommandFamily family = all.family(command);
+    static Set<String> of(Command command) {
         Set<String> categories = new LinkedHashSet<>();
-        if (accessesDataDirectly(command, family)) {
-            if (flags.contains(Flag.WRITE)) {
+        // Scripts and transactions access data only through nested commands.
+        if (!command.categories().contains("scripting") && !command.categories().contains("transaction")) {
+            if (command.has(Flag.WRITE)) {
                 categories.add("@write");
-            } else if (flags.contains(Flag.READONLY)) {
+            } else if (command.has(Flag.READONLY)) {
                 categories.add("@read");
             }
         }
-        if (flags.contains(Flag.ADMIN) || ADMIN_IN_REDIS.contains(name)) {
+        if (command.has(Flag.ADMIN)) {
             categories.add("@admin");
             categories.add("@dangerous");
         }
-        if (DANGEROUS.contains(name)) {
-            categories.add("@dangerous");
-        }
-        if (flags.contains(Flag.BLOCKING)) {
+        if (command.has(Flag.BLOCKING)) {
             categories.add("@blocking");
         }
-        categories.addAll(familyCategories(name, family));
-        categories.add(flags.contains(Flag.FAST) ? "@fast" : "@slow");
+        command.categories().forEach(category -> categories.add("@" + category));
+        categories.add(command.has(Flag.FAST) ? "@fast" : "@slow");
         return categories;
-    }
-
-    /** Returns whether a command accesses data directly, unlike scripts and transactions, which use nested commands. */
-    private static boolean accessesDataDirectly(Command command, CommandFamily family) {
-        return switch (family) {
-            case TRANSACTION -> false;
-            case SCRIPT -> command.name().startsWith("function|") && !command.isReadOnly();
-            default -> true;
-        };
-    }
-
-    private static List<String> familyCategories(String name, CommandFamily family) {
-        if (SORTING.contains(name)) {
-            return List.of("@set", "@sortedset", "@list");
-        }
-        int bar = name.indexOf('|');
-        if (CONNECTION_COMMANDS.contains(bar < 0 ? name : name.substring(0, bar))) {
-            return List.of("@connection");
-        }
-        return family.category().isEmpty() ? List.of() : List.of(family.category());
     }
 }

@@ -4,6 +4,7 @@ import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.model.Glob;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.command.LevelOptions;
@@ -12,6 +13,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.KeyPositions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -19,7 +21,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,37 +39,15 @@ public final class CommandIntrospection implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        List<Command> subcommands = List.of(
-                Command.keyless(
-                        "command|count",
-                        2,
-                        "2.8.13",
-                        "Returns the number of commands.",
-                        call -> call.reply(Reply.number(commands.get().all().size()))),
-                Command.keyless(
-                        "command|info", -2, "2.8.13", "Returns the arity, flags and keys of commands.", this::info),
-                Command.keyless("command|docs", -2, "7.0.0", "Returns the documentation of commands.", this::docs),
-                Command.keyless("command|list", -2, "7.0.0", "Lists the command names.", this::list),
-                Command.keyless("command|getkeys", -3, "2.8.13", "Extracts the keys from a command.", this::getKeys),
-                Command.help(
-                        "command",
-                        "5.0.0",
-                        "(no subcommand)",
-                        "    Return details about all commands.",
-                        "COUNT",
-                        "    Return the total number of commands.",
-                        "DOCS [<command-name> ...]",
-                        "    Return documentation details about commands.",
-                        "GETKEYS <full-command>",
-                        "    Return the keys from a full command.",
-                        "INFO [<command-name> ...]",
-                        "    Return details about multiple commands.",
-                        "LIST [FILTERBY PATTERN|ACLCAT|MODULE <value>]",
-                        "    Return a list of command names."));
-        return List.of(Command.container("command", "2.8.13", "Describes the supported commands.", subcommands)
-                .withDefaultHandler(
-                        call -> call.reply(Reply.arrayOf(commands.get().all(), this::details))));
+    public void register(CommandHandlers handlers) {
+        handlers.add("command", call -> call.reply(Reply.arrayOf(commands.get().all(), this::details)));
+        handlers.add(
+                "command|count",
+                call -> call.reply(Reply.number(commands.get().all().size())));
+        handlers.add("command|info", this::info);
+        handlers.add("command|docs", this::docs);
+        handlers.add("command|list", this::list);
+        handlers.add("command|getkeys", this::getKeys);
     }
 
     private void info(CommandCall call) {
@@ -98,21 +77,28 @@ public final class CommandIntrospection implements CommandGroup {
                 Reply.bulk(command.name()),
                 Reply.number(command.arity()),
                 new Reply.Distinct(command.flags().stream()
-                        .filter(flag -> flag != Command.Flag.MAY_REPLICATE)
+                        .filter(Command.Flag::isReported)
                         .map(flag -> new Reply.Simple(flag.text()))
                         .toList()),
                 Reply.number(keys.first()),
                 Reply.number(keys.last()),
                 Reply.number(keys.step()),
-                new Reply.Distinct(
-                        categories(command).stream().map(Reply.Simple::new).toList()),
+                new Reply.Distinct(CommandCategories.of(command).stream()
+                        .map(Reply.Simple::new)
+                        .toList()),
                 Reply.EMPTY_ARRAY,
                 !keys.hasKeys() ? Reply.EMPTY_ARRAY : Reply.array(keySpecification(command)),
-                Reply.arrayOf(command.subcommands(), this::details));
+                Reply.arrayOf(subcommands(command), this::details));
     }
 
-    private Set<String> categories(Command command) {
-        return CommandCategories.of(command, commands.get());
+    private static List<Command> subcommands(Command command) {
+        if (!command.isContainer()) {
+            return List.of();
+        }
+        String prefix = command.name() + "|";
+        return CommandTable.rows().stream()
+                .filter(row -> row.name().startsWith(prefix))
+                .toList();
     }
 
     private static Reply keySpecification(Command command) {
@@ -194,10 +180,9 @@ public final class CommandIntrospection implements CommandGroup {
         List<Map.Entry<Reply, Reply>> fields = new ArrayList<>();
         fields.add(CommandSupport.pair("summary", Reply.bulk(command.summary())));
         fields.add(CommandSupport.pair("since", Reply.bulk(command.since())));
-        fields.add(CommandSupport.pair(
-                "group", Reply.bulk(commands.get().family(command).group())));
-        if (!command.subcommands().isEmpty()) {
-            fields.add(CommandSupport.pair("subcommands", docs(command.subcommands())));
+        fields.add(CommandSupport.pair("group", Reply.bulk(command.group())));
+        if (command.isContainer()) {
+            fields.add(CommandSupport.pair("subcommands", docs(subcommands(command))));
         }
         return new Reply.Pairs(fields);
     }
@@ -225,7 +210,7 @@ public final class CommandIntrospection implements CommandGroup {
         }
         if (request.is(3, "aclcat")) {
             String category = "@" + request.text(4).toLowerCase(Locale.ROOT);
-            return command -> categories(command).contains(category);
+            return command -> CommandCategories.of(command).contains(category);
         }
         if (request.is(3, "module")) {
             return command -> false;
@@ -235,10 +220,7 @@ public final class CommandIntrospection implements CommandGroup {
 
     private void getKeys(CommandCall call) {
         CommandRequest inner = LevelOptions.unwrap(call.request().from(2));
-        Command command = commands.get().named(inner.name());
-        if (command != null && !command.subcommands().isEmpty() && inner.size() > 1) {
-            command = commands.get().named(inner.name() + "|" + inner.text(1).toLowerCase(Locale.ROOT));
-        }
+        Command command = CommandTable.find(inner);
         if (command == null) {
             throw new CommandException("ERR Invalid command specified");
         }

@@ -5,6 +5,7 @@ import static io.murmur.redis.resp.CommandException.check;
 import io.murmur.cluster.sketch.TopKeys;
 import io.murmur.model.Slots;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.HotKeys;
 import io.murmur.redis.monitor.HotKeys.ProfileOptions;
@@ -13,8 +14,6 @@ import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,33 +41,11 @@ public final class HotKeysCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(Command.container(
-                "hotkeys",
-                "8.6.0",
-                "Finds the most heavily used keys on this node.",
-                of("start", -2, "Starts tracking hot keys.", this::start),
-                of("stop", 2, "Stops tracking hot keys.", this::stop),
-                of("get", 2, "Returns the hot keys found so far.", this::get),
-                of("reset", 2, "Discards the hot key results.", this::reset),
-                Command.help(
-                        "hotkeys",
-                        "8.6.0",
-                        "START METRICS <count> [CPU] [NET] [COUNT <keys>] [DURATION"
-                                + " <seconds>] [SAMPLE <ratio>] [SLOTS <count> <slot> ...]",
-                        "    Track the keys that account for the most time (CPU) or traffic (NET).",
-                        "    By default, track 10 keys, sample every command and run until STOP.",
-                        "STOP",
-                        "    Stop tracking.",
-                        "GET",
-                        "    Return the hot keys found so far.",
-                        "RESET",
-                        "    Discard the results.")));
-    }
-
-    private static Command of(String name, int arity, String summary, Command.Handler handler) {
-        return Command.keyless("hotkeys|" + name, arity, "8.6.0", summary, handler)
-                .with(Flag.ADMIN, Flag.NOSCRIPT);
+    public void register(CommandHandlers handlers) {
+        handlers.add("hotkeys|start", this::start);
+        handlers.add("hotkeys|stop", this::stop);
+        handlers.add("hotkeys|get", this::get);
+        handlers.add("hotkeys|reset", this::reset);
     }
 
     // ---- START

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.CommandHistogram;
 import io.murmur.redis.monitor.LatencyMonitor.Series;
@@ -10,8 +11,6 @@ import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,40 +40,13 @@ public final class LatencyCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(Command.container(
-                "latency",
-                "2.8.13",
-                "Reports command latency on this node.",
-                of("latest", 2, "2.8.13", "Returns the latest spike of each latency event.", this::latest),
-                of("history", 3, "2.8.13", "Returns the spikes of a latency event.", this::history),
-                of("graph", 3, "2.8.13", "Draws the spikes of a latency event.", this::graph),
-                of("doctor", 2, "2.8.13", "Returns a latency report.", this::doctor),
-                of("reset", -2, "2.8.13", "Clears recorded latency spikes.", this::reset),
-                of("histogram", -2, "7.0.0", "Returns latency histograms by command.", this::histogram),
-                Command.help(
-                        "latency",
-                        "2.8.13",
-                        "DOCTOR",
-                        "    Return a human readable latency analysis report.",
-                        "GRAPH <event>",
-                        "    Return an ASCII latency graph for the <event> class.",
-                        "HISTORY <event>",
-                        "    Return time-latency samples for the <event> class.",
-                        "LATEST",
-                        "    Return the latest latency samples for all events.",
-                        "RESET [<event> ...]",
-                        "    Reset latency data of one or more <event> classes.",
-                        "    (default: reset all data for all event classes)",
-                        "HISTOGRAM [COMMAND ...]",
-                        "    Return a cumulative distribution of latencies in the"
-                                + " format of a histogram for the specified command names.",
-                        "    If no commands are specified then all histograms are replied.")));
-    }
-
-    private static Command of(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.keyless("latency|" + name, arity, since, summary, handler)
-                .with(Flag.ADMIN, Flag.NOSCRIPT);
+    public void register(CommandHandlers handlers) {
+        handlers.add("latency|latest", this::latest);
+        handlers.add("latency|history", this::history);
+        handlers.add("latency|graph", this::graph);
+        handlers.add("latency|doctor", this::doctor);
+        handlers.add("latency|reset", this::reset);
+        handlers.add("latency|histogram", this::histogram);
     }
 
     private void latest(CommandCall call) {

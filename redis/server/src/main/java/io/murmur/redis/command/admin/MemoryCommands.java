@@ -3,6 +3,7 @@ package io.murmur.redis.command.admin;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.Clients;
@@ -10,9 +11,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientInfo;
-import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
@@ -39,51 +38,13 @@ public final class MemoryCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(Command.container(
-                "memory",
-                "4.0.0",
-                "Reports memory usage.",
-                Command.reading(
-                        "memory|usage",
-                        -3,
-                        KeyPositions.AFTER_SUBCOMMAND,
-                        "4.0.0",
-                        "Returns the size of a key and its value, in bytes.",
-                        this::usage),
-                Command.keyless("memory|stats", 2, "4.0.0", "Returns this node's memory usage.", this::stats),
-                Command.keyless(
-                        "memory|doctor",
-                        2,
-                        "4.0.0",
-                        "Reports whether this node's heap is large enough.",
-                        call -> call.reply(new Reply.Verbatim(diagnosis(heap())))),
-                Command.keyless(
-                        "memory|purge",
-                        2,
-                        "4.0.0",
-                        "Has no effect: the JVM manages memory.",
-                        call -> call.reply(Reply.OK)),
-                Command.keyless(
-                        "memory|malloc-stats",
-                        2,
-                        "4.0.0",
-                        "Reports that allocator statistics are unavailable.",
-                        call -> call.reply(Reply.bulk("Stats not supported for the current allocator"))),
-                Command.help(
-                        "memory",
-                        "4.0.0",
-                        "DOCTOR",
-                        "    Return memory problems reports.",
-                        "MALLOC-STATS",
-                        "    Return internal statistics report from the memory allocator.",
-                        "PURGE",
-                        "    Attempt to purge dirty pages for reclamation by the allocator.",
-                        "STATS",
-                        "    Return information about the memory usage of the server.",
-                        "USAGE <key> [SAMPLES <count>]",
-                        "    Return memory in bytes used by <key> and its value. Nested values are",
-                        "    sampled up to <count> times (default: 5, 0 means sample all).")));
+    public void register(CommandHandlers handlers) {
+        handlers.add("memory|usage", this::usage);
+        handlers.add("memory|stats", this::stats);
+        handlers.add("memory|doctor", call -> call.reply(new Reply.Verbatim(diagnosis(heap()))));
+        handlers.add("memory|purge", call -> call.reply(Reply.OK));
+        handlers.add(
+                "memory|malloc-stats", call -> call.reply(Reply.bulk("Stats not supported for the current allocator")));
     }
 
     private void usage(CommandCall call) {

@@ -1,12 +1,10 @@
 package io.murmur.redis.command.admin;
 
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import java.util.List;
 import java.util.function.Supplier;
 
 /** Implements MONITOR, which streams the commands of all this node's clients to a connection. */
@@ -20,10 +18,8 @@ public final class MonitorCommand implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.keyless("monitor", 1, "1.0.0", "Streams the commands that this node receives.", this::monitor)
-                        .with(Flag.ADMIN, Flag.NOSCRIPT));
+    public void register(CommandHandlers handlers) {
+        handlers.add("monitor", this::monitor);
     }
 
     private void monitor(CommandCall call) {

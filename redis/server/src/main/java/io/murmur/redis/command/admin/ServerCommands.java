@@ -12,6 +12,7 @@ import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.backend.NodeInfo.Usage;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.pubsub.Clients;
@@ -19,8 +20,6 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -69,66 +68,16 @@ public final class ServerCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.keyless("info", -1, "1.0.0", "Returns this node's status and statistics.", this::info),
-                Command.keyless("time", 1, "2.6.0", "Returns this node's time.", this::time)
-                        .with(Flag.FAST),
-                Command.keyless("role", 1, "2.8.12", "Returns master: replication is leaderless.", ServerCommands::role)
-                        .with(Flag.FAST),
-                Command.keyless(
-                                "lolwut",
-                                -1,
-                                "5.0.0",
-                                "Returns the Murmur version.",
-                                call -> call.reply(new Reply.Verbatim(lolwut())))
-                        .with(Flag.READONLY, Flag.FAST),
-                Command.keyless("debug", -2, "1.0.0", "Not supported.", call -> call.fail("ERR DEBUG is not supported"))
-                        .with(Flag.ADMIN),
-                Command.container(
-                                "config",
-                                "2.0.0",
-                                "Reads and changes settings.",
-                                Command.keyless(
-                                                "config|get",
-                                                -3,
-                                                "2.0.0",
-                                                "Returns settings under their Redis names.",
-                                                this::get)
-                                        .with(Flag.ADMIN),
-                                Command.keyless(
-                                                "config|set",
-                                                -4,
-                                                "2.0.0",
-                                                "Sets the cache's size limit or events cluster-wide,"
-                                                        + " or this node's monitoring options.",
-                                                this::set)
-                                        .with(Flag.ADMIN),
-                                Command.keyless(
-                                                "config|resetstat",
-                                                2,
-                                                "2.0.0",
-                                                "Resets the INFO statistics.",
-                                                this::resetStatistics)
-                                        .with(Flag.ADMIN),
-                                Command.keyless(
-                                                "config|rewrite",
-                                                2,
-                                                "2.8.0",
-                                                "Not supported: a node never writes its configuration file.",
-                                                call -> call.fail("ERR The server is running without a config file"))
-                                        .with(Flag.ADMIN),
-                                Command.help(
-                                        "config",
-                                        "5.0.0",
-                                        "GET <pattern>",
-                                        "    Return parameters matching the glob-like <pattern> and their values.",
-                                        "SET <directive> <value>",
-                                        "    Set maxmemory, maxmemory-policy, notify-keyspace-events,"
-                                                + " slowlog-* or latency-monitor-threshold; most others are read-only.",
-                                        "RESETSTAT",
-                                        "    Reset statistics reported by the INFO command."))
-                        .notInScripts());
+    public void register(CommandHandlers handlers) {
+        handlers.add("info", this::info);
+        handlers.add("time", this::time);
+        handlers.add("role", ServerCommands::role);
+        handlers.add("lolwut", call -> call.reply(new Reply.Verbatim(lolwut())));
+        handlers.add("debug", call -> call.fail("ERR DEBUG is not supported"));
+        handlers.add("config|get", this::get);
+        handlers.add("config|set", this::set);
+        handlers.add("config|resetstat", this::resetStatistics);
+        handlers.add("config|rewrite", call -> call.fail("ERR The server is running without a config file"));
     }
 
     private String lolwut() {

@@ -3,15 +3,13 @@ package io.murmur.redis.command.admin;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -33,34 +31,10 @@ public final class SlowLogCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(Command.container(
-                "slowlog",
-                "2.2.12",
-                "Reports slow commands on this node.",
-                Command.keyless("slowlog|get", -2, "2.2.12", "Returns the most recent slow commands.", this::get)
-                        .with(Flag.ADMIN),
-                Command.keyless(
-                                "slowlog|len",
-                                2,
-                                "2.2.12",
-                                "Returns the number of slow log entries.",
-                                call -> call.reply(Reply.number(log().length())))
-                        .with(Flag.ADMIN),
-                Command.keyless("slowlog|reset", 2, "2.2.12", "Clears the slow log.", this::reset)
-                        .with(Flag.ADMIN),
-                Command.help(
-                        "slowlog",
-                        "6.2.0",
-                        "GET [<count>]",
-                        "    Return top <count> entries from the slowlog (default: 10, -1 mean all).",
-                        "    Entries are made of:",
-                        "    id, timestamp, time in microseconds, arguments array, client IP and port,",
-                        "    client name",
-                        "LEN",
-                        "    Return the length of the slowlog.",
-                        "RESET",
-                        "    Reset the slowlog.")));
+    public void register(CommandHandlers handlers) {
+        handlers.add("slowlog|get", this::get);
+        handlers.add("slowlog|len", call -> call.reply(Reply.number(log().length())));
+        handlers.add("slowlog|reset", this::reset);
     }
 
     private void get(CommandCall call) {

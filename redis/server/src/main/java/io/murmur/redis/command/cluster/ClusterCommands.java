@@ -7,20 +7,17 @@ import io.murmur.model.Slots;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.security.Permission;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,97 +54,26 @@ public final class ClusterCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.container("cluster", "3.0.0", "Describes the cluster topology.", subcommands()),
-                Command.keyless(
-                                "readonly",
-                                1,
-                                "3.0.0",
-                                "Not needed: every node serves reads of every key.",
-                                call -> readOnly(call, true))
-                        .with(Flag.FAST),
-                Command.keyless(
-                                "readwrite",
-                                1,
-                                "3.0.0",
-                                "Not needed: every node serves reads and writes of every key.",
-                                call -> readOnly(call, false))
-                        .with(Flag.FAST),
-                Command.keyless(
-                                "asking",
-                                1,
-                                "3.0.0",
-                                "Has no effect: nodes never send ASK redirects.",
-                                call -> call.reply(Reply.OK))
-                        .with(Flag.FAST));
-    }
-
-    private List<Command> subcommands() {
-        List<Command> all = new ArrayList<>(List.of(
-                Command.keyless(
-                        "cluster|slots",
-                        2,
-                        "3.0.0",
-                        "Lists slot ranges and their masters.",
-                        caching("slots", ClusterCommands::slots)),
-                Command.keyless("cluster|shards", 2, "7.0.0", "Lists the masters and their slots.", this::shards),
-                Command.keyless(
-                        "cluster|nodes",
-                        2,
-                        "3.0.0",
-                        "Lists the live nodes and their slots.",
-                        caching("nodes", ClusterCommands::nodes)),
-                Command.keyless(
-                        "cluster|info",
-                        2,
-                        "3.0.0",
-                        "Returns the cluster's state.",
-                        caching("info", ClusterCommands::info)),
-                Command.keyless("cluster|myid", 2, "3.0.0", "Returns this node's ID.", this::myId),
-                Command.keyless(
-                        "cluster|keyslot",
-                        3,
-                        "3.0.0",
-                        "Returns the hash slot of a key.",
-                        call -> call.reply(Reply.number(Slots.of(call.request().argument(2))))),
-                reading("cluster|countkeysinslot", 3, "Counts this node's keys in a slot.", this::countKeys),
-                reading("cluster|getkeysinslot", 4, "Lists this node's keys in a slot.", this::getKeys),
-                Command.keyless(
-                        "cluster|replicas",
-                        3,
-                        "5.0.0",
-                        "Returns an empty list: all nodes are masters.",
-                        this::replicas),
-                Command.keyless(
-                        "cluster|slaves", 3, "3.0.0", "Returns an empty list: all nodes are masters.", this::replicas),
-                Command.keyless(
-                        "cluster|links", 2, "7.0.0", "Returns an empty list.", call -> call.reply(Reply.EMPTY_ARRAY)),
-                Command.keyless(
-                        "cluster|count-failure-reports",
-                        3,
-                        "3.0.0",
-                        "Returns 0: failure detection does not use reports.",
-                        call -> call.reply(Reply.ZERO)),
-                Command.help(
-                        "cluster",
-                        "5.0.0",
-                        "COUNTKEYSINSLOT <slot>",
-                        "    Return the number of keys in <slot> that this node holds.",
-                        "GETKEYSINSLOT <slot> <count>",
-                        "    Return key names of a slot that this node holds.",
-                        "INFO",
-                        "    Return information about the cluster.",
-                        "KEYSLOT <key>",
-                        "    Return the hash slot for <key>.",
-                        "MYID",
-                        "    Return the node id.",
-                        "NODES",
-                        "    Return cluster configuration seen by node.",
-                        "SHARDS",
-                        "    Return information about slot range mappings and the nodes associated with them.",
-                        "SLOTS",
-                        "    Return information about slots range mappings.")));
+    public void register(CommandHandlers handlers) {
+        handlers.add("readonly", call -> readOnly(call, true));
+        handlers.add("readwrite", call -> readOnly(call, false));
+        handlers.add("asking", call -> call.reply(Reply.OK));
+        handlers.add("cluster|slots", caching("slots", ClusterCommands::slots));
+        handlers.add("cluster|shards", this::shards);
+        handlers.add("cluster|nodes", caching("nodes", ClusterCommands::nodes));
+        handlers.add("cluster|info", caching("info", ClusterCommands::info));
+        handlers.add("cluster|myid", this::myId);
+        handlers.add(
+                "cluster|keyslot",
+                call -> call.reply(Reply.number(Slots.of(call.request().argument(2)))));
+        handlers.add("cluster|countkeysinslot", this::countKeys);
+        handlers.add("cluster|getkeysinslot", this::getKeys);
+        handlers.add("cluster|replicas", this::replicas);
+        handlers.add("cluster|slaves", this::replicas);
+        handlers.add("cluster|links", call -> call.reply(Reply.EMPTY_ARRAY));
+        handlers.add("cluster|count-failure-reports", call -> call.reply(Reply.ZERO));
+        Command.Handler unsupported = CommandSupport.unsupported(
+                "Murmur manages the ring itself; use the './murmur' command-line tool to change it");
         for (String name : List.of(
                 "meet",
                 "forget",
@@ -163,31 +89,8 @@ public final class ClusterCommands implements CommandGroup {
                 "bumpepoch",
                 "flushslots",
                 "set-config-epoch")) {
-            all.add(Command.keyless(
-                            "cluster|" + name,
-                            -2,
-                            "3.0.0",
-                            "Not supported: Murmur manages the ring itself.",
-                            call -> call.fail("ERR CLUSTER " + name.toUpperCase(Locale.ROOT)
-                                    + " is not supported: Murmur manages the ring itself; use the './murmur'"
-                                    + " command-line tool to change it"))
-                    .with(Flag.ADMIN));
+            handlers.add("cluster|" + name, unsupported);
         }
-        return all;
-    }
-
-    private static Command reading(String name, int arity, String summary, Command.Handler handler) {
-        Command plain = Command.keyless(name, arity, "3.0.0", summary, handler);
-        return new Command(
-                name,
-                arity,
-                plain.flags(),
-                plain.keys(),
-                EnumSet.of(Permission.READ),
-                plain.since(),
-                summary,
-                List.of(),
-                handler);
     }
 
     private static void readOnly(CommandCall call, boolean isReadOnly) {

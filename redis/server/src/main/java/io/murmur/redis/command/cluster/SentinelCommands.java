@@ -3,6 +3,7 @@ package io.murmur.redis.command.cluster;
 import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
@@ -11,7 +12,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -41,55 +41,25 @@ public final class SentinelCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        List<Command> all = new ArrayList<>(List.of(
-                masterQuery(
-                        "get-master-addr-by-name",
-                        "Returns the address of this client's assigned node.",
-                        this::address),
-                masterQuery("master", "Describes this client's assigned node.", this::master),
-                masterQuery(
-                        "replicas", "Lists the other live nodes, which all accept reads and writes.", this::replicas),
-                masterQuery("slaves", "Lists the other live nodes, which all accept reads and writes.", this::replicas),
-                masterQuery("sentinels", "Lists the other nodes, which all act as sentinels.", this::sentinels),
-                masterQuery("ckquorum", "Checks that at least half of the nodes are alive.", this::checkQuorum),
-                Command.keyless(
-                        "sentinel|masters", 2, "2.8.4", "Describes this client's assigned node.", this::masters),
-                Command.keyless("sentinel|myid", 2, "6.2.0", "Returns this node's ID.", this::myId),
-                Command.help(
-                        "sentinel",
-                        "6.2.0",
-                        "CKQUORUM <master-name>",
-                        "    Check whether at least half of the nodes are alive.",
-                        "GET-MASTER-ADDR-BY-NAME <master-name>",
-                        "    Return the ip and port of the node assigned to this client.",
-                        "MASTER <master-name>",
-                        "MASTERS",
-                        "    Show the state of that node.",
-                        "MYID",
-                        "    Show the id of this node.",
-                        "REPLICAS <master-name>",
-                        "    Show the other live nodes.",
-                        "SENTINELS <master-name>",
-                        "    Show the other nodes, which all act as sentinels.")));
+    public void register(CommandHandlers handlers) {
+        handlers.add("sentinel|get-master-addr-by-name", masterQuery(this::address));
+        handlers.add("sentinel|master", masterQuery(this::master));
+        handlers.add("sentinel|replicas", masterQuery(this::replicas));
+        handlers.add("sentinel|slaves", masterQuery(this::replicas));
+        handlers.add("sentinel|sentinels", masterQuery(this::sentinels));
+        handlers.add("sentinel|ckquorum", masterQuery(this::checkQuorum));
+        handlers.add("sentinel|masters", this::masters);
+        handlers.add("sentinel|myid", this::myId);
         for (String name : List.of("config", "failover", "flushconfig", "monitor", "remove", "reset", "set")) {
-            all.add(Command.keyless(
-                    "sentinel|" + name,
-                    -2,
-                    "2.8.4",
-                    "Not supported: there is no leader to monitor or fail over.",
-                    call -> call.fail("ERR SENTINEL " + name.toUpperCase(Locale.ROOT)
-                            + " is not supported: there is no leader to monitor or fail over")));
+            handlers.add("sentinel|" + name, CommandSupport.unsupported("there is no leader to monitor or fail over"));
         }
-        return List.of(Command.container("sentinel", "2.8.4", "Emulates Redis Sentinel for client failover.", all)
-                .notInScripts());
     }
 
-    private Command masterQuery(String name, String summary, BiConsumer<CommandCall, RedisTopology> handler) {
-        return Command.keyless("sentinel|" + name, 3, "2.8.4", summary, call -> {
+    private Command.Handler masterQuery(BiConsumer<CommandCall, RedisTopology> handler) {
+        return call -> {
             call.session().setMasterName(call.request().truncated(2));
             CommandSupport.onResult(topologyFor(call), call, topology -> handler.accept(call, topology));
-        });
+        };
     }
 
     private CompletableFuture<RedisTopology> topologyFor(CommandCall call) {

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.connection;
 
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.resp.CommandException;
@@ -8,13 +9,9 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -40,97 +37,22 @@ public final class ClientCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        List<Command> all = new ArrayList<>(new TrackingCommands(clients).commands());
-        all.addAll(connectionSubcommands());
-        return List.of(Command.container("client", "2.4.0", "Inspects and manages client connections.", all)
-                .notInScripts());
-    }
-
-    private List<Command> connectionSubcommands() {
-        return List.of(
-                Command.keyless(
-                        "client|id",
-                        2,
-                        "5.0.0",
-                        "Returns the connection's ID.",
-                        call -> call.reply(Reply.number(call.session().id()))),
-                Command.keyless("client|getname", 2, "2.6.9", "Returns the connection's name.", this::getName),
-                Command.keyless("client|setname", 3, "2.6.9", "Sets the connection's name.", this::setName),
-                Command.keyless(
-                        "client|setinfo", 4, "7.2.0", "Sets the client library's name or version.", this::setInfo),
-                Command.keyless("client|info", 2, "6.2.0", "Describes this connection.", this::info),
-                Command.keyless("client|list", -2, "2.4.0", "Lists this node's client connections.", this::list)
-                        .with(Flag.ADMIN),
-                Command.keyless("client|kill", -3, "2.4.0", "Closes connections.", this::kill)
-                        .with(Flag.ADMIN),
-                Command.keyless("client|reply", 3, "3.2.0", "Turns replies on or off.", this::reply),
-                Command.keyless(
-                        "client|no-evict",
-                        3,
-                        "7.0.0",
-                        "Accepted, but has no effect.",
-                        call -> onOrOff(call, call.session()::setNoEvict)),
-                Command.keyless(
-                        "client|no-touch",
-                        3,
-                        "7.2.0",
-                        "Has no effect: last access times are not reported.",
-                        call -> onOrOff(call, call.session()::setNoTouch)),
-                unsupported("client|pause", "3.0.0", "one client cannot pause others"),
-                Command.keyless(
-                        "client|unpause",
-                        2,
-                        "6.2.0",
-                        "Has no effect: clients are never paused.",
-                        call -> call.reply(Reply.OK)),
-                Command.keyless(
-                                "client|unblock",
-                                -3,
-                                "5.0.0",
-                                "Unblocks a client that is in a blocking command.",
-                                this::unblock)
-                        .with(Flag.ADMIN),
-                Command.keyless(
-                        "client|capa",
-                        -3,
-                        "8.0.0",
-                        "Has no effect: every node serves all keys.",
-                        call -> call.reply(Reply.OK)),
-                Command.help(
-                        "client",
-                        "5.0.0",
-                        "CAPA <option> ...",
-                        "    Accepted, but has no effect.",
-                        "GETNAME",
-                        "    Return the name of the current connection.",
-                        "ID",
-                        "    Return the ID of the current connection.",
-                        "INFO",
-                        "    Return information about the current client connection.",
-                        "KILL <ip:port> | <option> <value> ...",
-                        "    Kill connections: ID, ADDR, LADDR, USER, TYPE, MAXAGE, SKIPME.",
-                        "LIST [TYPE normal] [ID <id> ...]",
-                        "    Return information about client connections.",
-                        "NO-EVICT (ON|OFF)",
-                        "NO-TOUCH (ON|OFF)",
-                        "    Accepted, but has no effect.",
-                        "REPLY (ON|OFF|SKIP)",
-                        "    Control the replies sent to the current connection.",
-                        "SETINFO <option> <value>",
-                        "    Set client meta attr: LIB-NAME, LIB-VER.",
-                        "SETNAME <name>",
-                        "    Assign the name <name> to the current connection."));
-    }
-
-    private static Command unsupported(String name, String since, String reason) {
-        String shown = name.replace('|', ' ').toUpperCase(Locale.ROOT);
-        return Command.keyless(
-                name,
-                -2,
-                since,
-                "Not supported: " + reason + ".",
-                call -> call.fail("ERR " + shown + " is not supported: " + reason));
+    public void register(CommandHandlers handlers) {
+        new TrackingCommands(clients).register(handlers);
+        handlers.add("client|id", call -> call.reply(Reply.number(call.session().id())));
+        handlers.add("client|getname", this::getName);
+        handlers.add("client|setname", this::setName);
+        handlers.add("client|setinfo", this::setInfo);
+        handlers.add("client|info", this::info);
+        handlers.add("client|list", this::list);
+        handlers.add("client|kill", this::kill);
+        handlers.add("client|reply", this::reply);
+        handlers.add("client|no-evict", call -> onOrOff(call, call.session()::setNoEvict));
+        handlers.add("client|no-touch", call -> onOrOff(call, call.session()::setNoTouch));
+        handlers.add("client|pause", CommandSupport.unsupported("one client cannot pause others"));
+        handlers.add("client|unpause", call -> call.reply(Reply.OK));
+        handlers.add("client|unblock", this::unblock);
+        handlers.add("client|capa", call -> call.reply(Reply.OK));
     }
 
     /** Validates a name's length and characters. As in Redis, only printable ASCII without spaces is allowed. */

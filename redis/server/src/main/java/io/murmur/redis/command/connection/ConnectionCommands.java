@@ -5,6 +5,7 @@ import static io.murmur.redis.resp.CommandException.check;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.WireCredentials;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.admin.InfoReport;
 import io.murmur.redis.keyspace.Databases;
@@ -15,8 +16,6 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.security.Authenticator;
 import io.murmur.security.Security;
@@ -54,32 +53,14 @@ public final class ConnectionCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.keyless("ping", -1, "1.0.0", "Returns PONG, or the given message.", this::ping)
-                        .with(Flag.FAST),
-                Command.keyless(
-                                "echo",
-                                2,
-                                "1.0.0",
-                                "Returns the given message.",
-                                call -> call.reply(new Reply.Bulk(call.request().argument(1))))
-                        .with(Flag.FAST),
-                Command.keyless("quit", -1, "1.0.0", "Closes the connection.", this::quit)
-                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT),
-                Command.keyless("reset", 1, "6.2.0", "Resets the connection's state.", this::reset)
-                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT),
-                Command.keyless(
-                                "select",
-                                2,
-                                "1.0.0",
-                                "Selects a database from 0 to 15, or a cache by its name.",
-                                this::select)
-                        .with(Flag.FAST),
-                Command.keyless("hello", -1, "6.0.0", "Selects the protocol and optionally authenticates.", this::hello)
-                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT),
-                Command.keyless("auth", -2, "1.0.0", "Authenticates the connection.", this::auth)
-                        .with(Flag.FAST, Flag.NO_AUTH, Flag.NOSCRIPT));
+    public void register(CommandHandlers handlers) {
+        handlers.add("ping", this::ping);
+        handlers.add("echo", call -> call.reply(new Reply.Bulk(call.request().argument(1))));
+        handlers.add("quit", this::quit);
+        handlers.add("reset", this::reset);
+        handlers.add("select", this::select);
+        handlers.add("hello", this::hello);
+        handlers.add("auth", this::auth);
     }
 
     private void ping(CommandCall call) {

@@ -3,13 +3,13 @@ package io.murmur.redis.command.connection;
 import io.murmur.model.Consistency;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.command.LevelOptions;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,43 +24,11 @@ public final class MurmurCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(Command.container(
-                "murmur",
-                "",
-                "Selects consistency levels and caches (Murmur extension).",
-                Command.keyless(
-                                "murmur|level",
-                                -2,
-                                "",
-                                "Gets or sets the connection's consistency levels.",
-                                this::level)
-                        .notInScripts(),
-                Command.keyless(
-                                "murmur|with",
-                                -5,
-                                "",
-                                "Runs one command at the given consistency levels:" + " MURMUR WITH LEVEL one GET key.",
-                                call -> call.fail("ERR MURMUR WITH cannot be nested in another command"))
-                        .with(Command.Flag.MOVABLEKEYS),
-                Command.keyless("murmur|cache", -2, "", "Gets or sets the connection's cache.", this::cache)
-                        .notInScripts(),
-                Command.keyless("murmur|caches", 2, "", "Lists the caches.", this::caches),
-                Command.help(
-                        "murmur",
-                        "",
-                        "LEVEL",
-                        "    Return the connection's read, write and serial consistency levels.",
-                        "LEVEL (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ...",
-                        "    Set the connection's levels. LEVEL DEFAULT restores the defaults.",
-                        "    SERIAL local_serial runs atomic commands within this node's region.",
-                        "WITH (LEVEL <level> | READ <level> | WRITE <level> | SERIAL <level>) ..."
-                                + " <command> [<arg> ...]",
-                        "    Run one command at the given levels.",
-                        "CACHE [<name>]",
-                        "    Return or select the connection's cache.",
-                        "CACHES",
-                        "    List the caches.")));
+    public void register(CommandHandlers handlers) {
+        handlers.add("murmur|level", this::level);
+        handlers.add("murmur|with", call -> call.fail("ERR MURMUR WITH cannot be nested in another command"));
+        handlers.add("murmur|cache", this::cache);
+        handlers.add("murmur|caches", this::caches);
     }
 
     private void level(CommandCall call) {

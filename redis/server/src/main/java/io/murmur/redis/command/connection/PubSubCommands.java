@@ -5,12 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.murmur.cluster.message.Publication;
 import io.murmur.model.Glob;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
@@ -37,73 +36,23 @@ public final class PubSubCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                subscribeCommand("subscribe", "2.0.0", "Subscribes to channels.", Kind.CHANNEL),
-                subscribeCommand("psubscribe", "2.0.0", "Subscribes to channel patterns.", Kind.PATTERN),
-                subscribeCommand("ssubscribe", "7.0.0", "Subscribes to shard channels.", Kind.SHARDED),
-                unsubscribeCommand("unsubscribe", "2.0.0", "Unsubscribes from channels.", Kind.CHANNEL),
-                unsubscribeCommand("punsubscribe", "2.0.0", "Unsubscribes from channel patterns.", Kind.PATTERN),
-                unsubscribeCommand("sunsubscribe", "7.0.0", "Unsubscribes from shard channels.", Kind.SHARDED),
-                Command.keyless(
-                                "publish",
-                                3,
-                                "2.0.0",
-                                "Publishes a message to a channel.",
-                                call -> publish(call, false))
-                        .with(Flag.FAST),
-                Command.keyless(
-                                "spublish",
-                                3,
-                                "7.0.0",
-                                "Publishes a message to a shard channel.",
-                                call -> publish(call, true))
-                        .with(Flag.FAST),
-                Command.container(
-                        "pubsub",
-                        "2.8.0",
-                        "Inspects the subscriptions on this node.",
-                        Command.keyless(
-                                "pubsub|channels",
-                                -2,
-                                "2.8.0",
-                                "Lists channels with subscribers on this node.",
-                                call -> names(call, Kind.CHANNEL)),
-                        Command.keyless(
-                                "pubsub|shardchannels",
-                                -2,
-                                "7.0.0",
-                                "Lists shard channels with subscribers on this node.",
-                                call -> names(call, Kind.SHARDED)),
-                        Command.keyless(
-                                "pubsub|numsub",
-                                -2,
-                                "2.8.0",
-                                "Counts this node's subscribers per channel.",
-                                call -> count(call, Kind.CHANNEL)),
-                        Command.keyless(
-                                "pubsub|shardnumsub",
-                                -2,
-                                "7.0.0",
-                                "Counts this node's subscribers per shard channel.",
-                                call -> count(call, Kind.SHARDED)),
-                        Command.keyless(
-                                "pubsub|numpat",
-                                2,
-                                "2.8.0",
-                                "Counts the subscribed patterns on this node.",
-                                call -> call.reply(Reply.number(
-                                        channels.get().names(Kind.PATTERN).size())))));
-    }
-
-    private Command subscribeCommand(String name, String since, String summary, Kind kind) {
-        return Command.keyless(name, -2, since, summary, call -> subscribe(call, kind))
-                .with(Flag.NOSCRIPT);
-    }
-
-    private Command unsubscribeCommand(String name, String since, String summary, Kind kind) {
-        return Command.keyless(name, -1, since, summary, call -> unsubscribe(call, kind))
-                .with(Flag.NOSCRIPT);
+    public void register(CommandHandlers handlers) {
+        handlers.add("subscribe", call -> subscribe(call, Kind.CHANNEL));
+        handlers.add("psubscribe", call -> subscribe(call, Kind.PATTERN));
+        handlers.add("ssubscribe", call -> subscribe(call, Kind.SHARDED));
+        handlers.add("unsubscribe", call -> unsubscribe(call, Kind.CHANNEL));
+        handlers.add("punsubscribe", call -> unsubscribe(call, Kind.PATTERN));
+        handlers.add("sunsubscribe", call -> unsubscribe(call, Kind.SHARDED));
+        handlers.add("publish", call -> publish(call, false));
+        handlers.add("spublish", call -> publish(call, true));
+        handlers.add("pubsub|channels", call -> names(call, Kind.CHANNEL));
+        handlers.add("pubsub|shardchannels", call -> names(call, Kind.SHARDED));
+        handlers.add("pubsub|numsub", call -> count(call, Kind.CHANNEL));
+        handlers.add("pubsub|shardnumsub", call -> count(call, Kind.SHARDED));
+        handlers.add(
+                "pubsub|numpat",
+                call -> call.reply(
+                        Reply.number(channels.get().names(Kind.PATTERN).size())));
     }
 
     private static String name(CommandRequest request, int index) {

@@ -3,6 +3,8 @@ package io.murmur.redis.command.connection;
 import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.resp.CommandException;
@@ -10,15 +12,11 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.TrackingState;
 import io.murmur.redis.session.TrackingState.Mode;
-import io.murmur.security.Permission;
 import io.murmur.security.User;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements CLIENT TRACKING and the related subcommands for client-side caching. */
-final class TrackingCommands {
+final class TrackingCommands implements CommandGroup {
 
     private static final int MAX_PREFIXES = 1000;
 
@@ -38,34 +36,14 @@ final class TrackingCommands {
         this.clients = clients;
     }
 
-    List<Command> commands() {
-        return List.of(
-                // Invalidation messages reveal key names, so tracking requires read permission.
-                new Command(
-                        "client|tracking",
-                        -3,
-                        EnumSet.noneOf(Command.Flag.class),
-                        KeyPositions.NONE,
-                        Set.of(Permission.READ),
-                        "6.0.0",
-                        "Turns invalidation messages for client-side caching on or off.",
-                        List.of(),
-                        this::track),
-                Command.keyless(
-                        "client|caching",
-                        3,
-                        "6.0.0",
-                        "Sets whether the next command's keys are tracked.",
-                        this::caching),
-                Command.keyless(
-                        "client|getredir",
-                        2,
-                        "6.0.0",
-                        "Returns the ID of the client that receives this connection's invalidations.",
-                        call -> call.reply(
-                                Reply.number(call.session().tracking().target()))),
-                Command.keyless(
-                        "client|trackinginfo", 2, "6.2.0", "Returns the connection's tracking options.", this::info));
+    @Override
+    public void register(CommandHandlers handlers) {
+        handlers.add("client|tracking", this::track);
+        handlers.add("client|caching", this::caching);
+        handlers.add(
+                "client|getredir",
+                call -> call.reply(Reply.number(call.session().tracking().target())));
+        handlers.add("client|trackinginfo", this::info);
     }
 
     /** Parses the options that follow ON or OFF. */

@@ -6,6 +6,7 @@ import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.resp.CommandException;
@@ -14,9 +15,7 @@ import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.QueuedTransaction;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +43,6 @@ public final class TransactionCommands implements CommandGroup {
     /** A transaction with larger replies reserves their memory before it commits, while it can still be rejected. */
     private static final long MAX_UNRESERVED_REPLY_BYTES = 1 << 20;
 
-    /** The commands without keys that affect, or are affected by, commands with keys. */
-    private static final Pattern BARRIERS = Pattern.compile(
-            "flushall|flushdb|keys|scan|clusterscan|dbsize|randomkey|config\\|set|(script|function)\\|.*");
-
     private final Keyspace keyspace;
 
     public TransactionCommands(Keyspace keyspace) {
@@ -56,24 +50,12 @@ public final class TransactionCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.keyless("multi", 1, "1.2.0", "Starts a transaction.", TransactionCommands::multi)
-                        .with(Flag.NOSCRIPT, Flag.FAST),
-                Command.keyless("exec", 1, "1.2.0", "Runs the queued commands atomically.", this::exec)
-                        .with(Flag.NOSCRIPT, Flag.WRITE),
-                Command.keyless("discard", 1, "2.0.0", "Discards the queued commands.", TransactionCommands::discard)
-                        .with(Flag.NOSCRIPT, Flag.FAST),
-                Command.reading(
-                                "watch",
-                                -2,
-                                KeyPositions.ALL,
-                                "2.2.0",
-                                "Makes EXEC abort if any of the keys changes.",
-                                this::watch)
-                        .with(Flag.NOSCRIPT, Flag.FAST),
-                Command.keyless("unwatch", 1, "2.2.0", "Stops watching all keys.", TransactionCommands::unwatch)
-                        .with(Flag.NOSCRIPT, Flag.FAST));
+    public void register(CommandHandlers handlers) {
+        handlers.add("multi", TransactionCommands::multi);
+        handlers.add("exec", this::exec);
+        handlers.add("discard", TransactionCommands::discard);
+        handlers.add("watch", this::watch);
+        handlers.add("unwatch", TransactionCommands::unwatch);
     }
 
     private static void multi(CommandCall call) {
@@ -146,7 +128,7 @@ public final class TransactionCommands implements CommandGroup {
         String name = command.command().name();
         boolean selectsCache =
                 name.equals("select") && !command.request().text(1).matches("-?\\d+");
-        return selectsCache || BARRIERS.matcher(name).matches();
+        return selectsCache || command.command().has(Command.Flag.BARRIER);
     }
 
     /**

@@ -5,12 +5,12 @@ import static io.murmur.redis.resp.CommandException.check;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
-import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.SessionWrites;
 import java.util.Arrays;
@@ -61,17 +61,9 @@ public final class WaitCommand implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.keyless("wait", 3, "3.0.0", "Waits until replicas store this connection's writes.", this::run)
-                        .notInScripts(),
-                Command.keyless(
-                                "waitaof",
-                                4,
-                                "7.2.0",
-                                "Waits until replicas have fsynced this connection's writes.",
-                                this::waitForFsync)
-                        .notInScripts());
+    public void register(CommandHandlers handlers) {
+        handlers.add("wait", this::run);
+        handlers.add("waitaof", this::waitForFsync);
     }
 
     private void run(CommandCall call) {

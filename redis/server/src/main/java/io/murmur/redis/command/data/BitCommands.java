@@ -4,22 +4,18 @@ import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.Bits.Operation;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.Arrays;
 import java.util.List;
 
 /** Implements the bitmap commands, such as SETBIT, BITCOUNT and BITFIELD. */
 public final class BitCommands implements CommandGroup {
-
-    private static final KeyPositions BITOP_KEYS = new KeyPositions(2, -1, 1);
 
     private static final int MAX_SOURCES = 1024;
     /** Limits BITOP's source count times its longest source, which determines its CPU time. */
@@ -47,35 +43,15 @@ public final class BitCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        KeyPositions one = KeyPositions.ONE;
-        return List.of(
-                Command.readWrite("setbit", 4, one, "2.2.0", "Sets a bit and returns its previous value.", this::set)
-                        .with(Flag.DENYOOM),
-                Command.reading("getbit", 3, one, "2.2.0", "Returns a bit.", this::get)
-                        .with(Flag.FAST),
-                Command.reading("bitcount", -2, one, "2.6.0", "Counts the bits that are set.", this::count),
-                Command.reading("bitpos", -3, one, "2.8.7", "Finds the first bit set or clear.", this::position),
-                Command.reading(
-                        "bitrangeintarray",
-                        -4,
-                        one,
-                        "8.12.0",
-                        "Returns the offsets of set or clear bits.",
-                        this::positions),
-                Command.readWrite(
-                                "bitop",
-                                -4,
-                                BITOP_KEYS,
-                                "2.6.0",
-                                "Stores the result of a bitwise operation on strings.",
-                                this::bitOp)
-                        .with(Flag.DENYOOM)
-                        .wrappedBy(keyspace::atomically),
-                Command.readWrite("bitfield", -2, one, "3.2.0", "Reads and writes integer bit fields.", this::field)
-                        .with(Flag.DENYOOM),
-                Command.reading("bitfield_ro", -2, one, "6.0.0", "Reads integer bit fields.", this::fieldReadOnly)
-                        .with(Flag.FAST));
+    public void register(CommandHandlers handlers) {
+        handlers.add("setbit", this::set);
+        handlers.add("getbit", this::get);
+        handlers.add("bitcount", this::count);
+        handlers.add("bitpos", this::position);
+        handlers.add("bitrangeintarray", this::positions);
+        handlers.add("bitop", this::bitOp, keyspace::atomically);
+        handlers.add("bitfield", this::field);
+        handlers.add("bitfield_ro", this::fieldReadOnly);
     }
 
     private long offset(CommandRequest request) {

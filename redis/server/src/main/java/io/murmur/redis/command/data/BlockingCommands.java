@@ -10,16 +10,14 @@ import io.murmur.datatypes.collection.StoredCollection;
 import io.murmur.datatypes.collection.WrongTypeException;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.Cell;
-import io.murmur.redis.command.CommandFamily;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.BlockingCall;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,9 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements the blocking pop and move commands, such as BLPOP and BZPOPMIN, and the non-blocking LMPOP and ZMPOP.
  */
-final class BlockingCommands {
-
-    private static final KeyPositions ALL_BUT_LAST = new KeyPositions(1, -2, 1);
+final class BlockingCommands implements CommandGroup {
 
     private final Keyspace keyspace;
     private final KeyWaiters waiters;
@@ -51,83 +47,22 @@ final class BlockingCommands {
         void from(CommandCall part, byte[] key);
     }
 
-    List<Command> listCommands() {
-        return List.of(
-                blocking(
-                        "blpop",
-                        -3,
-                        ALL_BUT_LAST,
-                        "2.0.0",
-                        "Pops a list's first element, blocking until one exists.",
-                        call -> popElement(call, true)),
-                blocking(
-                        "brpop",
-                        -3,
-                        ALL_BUT_LAST,
-                        "2.0.0",
-                        "Pops a list's last element, blocking until one exists.",
-                        call -> popElement(call, false)),
-                blocking(
-                        "blmove",
-                        6,
-                        KeyPositions.TWO,
-                        "6.2.0",
-                        "Moves an element to another list, blocking until one exists.",
-                        call -> move(call, ElementMove.ofOne(isLeft(call.request(), 3), isLeft(call.request(), 4)), 5)),
-                blocking(
-                        "brpoplpush",
-                        4,
-                        KeyPositions.TWO,
-                        "2.2.0",
-                        "Moves an element to another list, blocking until one exists.",
-                        call -> move(call, ElementMove.ofOne(false, true), 3)),
-                blocking("blmovem", -6, KeyPositions.TWO, "8.10.0", "Blocking variant of LMOVEM.", this::moveAll)
-                        .with(Flag.DENYOOM),
-                multiPop("lmpop", 1, "Pops elements from the first non-empty list.", call -> popElements(call, 1))
-                        .wrappedBy(keyspace::atomically),
-                multiPop("blmpop", 2, "Blocking variant of LMPOP.", call -> popElements(call, 2))
-                        .with(Flag.BLOCKING));
-    }
-
-    List<Command> sortedSetCommands() {
-        return List.of(
-                blocking(
-                                "bzpopmin",
-                                -3,
-                                ALL_BUT_LAST,
-                                "5.0.0",
-                                "Pops the lowest-scoring member, blocking until one exists.",
-                                call -> popMember(call, true))
-                        .with(Flag.FAST),
-                blocking(
-                                "bzpopmax",
-                                -3,
-                                ALL_BUT_LAST,
-                                "5.0.0",
-                                "Pops the highest-scoring member, blocking until one exists.",
-                                call -> popMember(call, false))
-                        .with(Flag.FAST),
-                blocking("bzmove", -5, KeyPositions.TWO, "8.12.0", "Blocking variant of ZMOVE.", this::moveMembers)
-                        .with(Flag.DENYOOM),
-                multiPop("zmpop", 1, "Pops members from the first non-empty sorted set.", call -> popMembers(call, 1))
-                        .wrappedBy(keyspace::atomically),
-                multiPop("bzmpop", 2, "Blocking variant of ZMPOP.", call -> popMembers(call, 2))
-                        .with(Flag.BLOCKING));
-    }
-
-    /**
-     * Defines a command that pops from the first non-empty key.
-     *
-     * @param numKeysIndex the index of the {@code numkeys} argument
-     */
-    private static Command multiPop(String name, int numKeysIndex, String summary, Command.Handler handler) {
-        return Command.readWrite(name, -3 - numKeysIndex, KeyPositions.counted(numKeysIndex), "7.0.0", summary, handler)
-                .with(Flag.MOVABLEKEYS);
-    }
-
-    private static Command blocking(
-            String name, int arity, KeyPositions keys, String since, String summary, Command.Handler handler) {
-        return Command.readWrite(name, arity, keys, since, summary, handler).with(Flag.BLOCKING);
+    @Override
+    public void register(CommandHandlers handlers) {
+        handlers.add("blpop", call -> popElement(call, true));
+        handlers.add("brpop", call -> popElement(call, false));
+        handlers.add(
+                "blmove",
+                call -> move(call, ElementMove.ofOne(isLeft(call.request(), 3), isLeft(call.request(), 4)), 5));
+        handlers.add("brpoplpush", call -> move(call, ElementMove.ofOne(false, true), 3));
+        handlers.add("blmovem", this::moveAll);
+        handlers.add("lmpop", call -> popElements(call, 1), keyspace::atomically);
+        handlers.add("blmpop", call -> popElements(call, 2));
+        handlers.add("bzpopmin", call -> popMember(call, true));
+        handlers.add("bzpopmax", call -> popMember(call, false));
+        handlers.add("bzmove", this::moveMembers);
+        handlers.add("zmpop", call -> popMembers(call, 1), keyspace::atomically);
+        handlers.add("bzmpop", call -> popMembers(call, 2));
     }
 
     /** Parses a timeout in seconds and returns milliseconds, or {@link Long#MAX_VALUE} for no timeout. */
@@ -188,7 +123,7 @@ final class BlockingCommands {
         new PendingPop(
                         call,
                         List.of(call.request().argument(1)),
-                        CommandFamily.LIST,
+                        "list",
                         ElementList::of,
                         move.minCount(),
                         timeoutMillis(call.request(), 5),
@@ -269,21 +204,11 @@ final class BlockingCommands {
 
     private void takeElements(
             CommandCall call, List<byte[]> keys, long timeoutMillis, Reply emptyReply, PopAction popAction) {
-        new PendingPop(call, keys, CommandFamily.LIST, ElementList::of, 1, timeoutMillis, emptyReply, popAction)
-                .start();
+        new PendingPop(call, keys, "list", ElementList::of, 1, timeoutMillis, emptyReply, popAction).start();
     }
 
     private void takeMembers(CommandCall call, List<byte[]> keys, long timeoutMillis, PopAction popAction) {
-        new PendingPop(
-                        call,
-                        keys,
-                        CommandFamily.SORTED_SET,
-                        ScoredMembers::of,
-                        1,
-                        timeoutMillis,
-                        Reply.NIL_ARRAY,
-                        popAction)
-                .start();
+        new PendingPop(call, keys, "zset", ScoredMembers::of, 1, timeoutMillis, Reply.NIL_ARRAY, popAction).start();
     }
 
     /** A pop or move command in progress. Confined to the connection's event loop. */
@@ -297,16 +222,16 @@ final class BlockingCommands {
         PendingPop(
                 CommandCall call,
                 List<byte[]> keys,
-                CommandFamily family,
+                String type,
                 StoredCollection.Decoder<? extends StoredCollection> decoder,
                 long minSize,
                 long timeoutMillis,
                 Reply emptyReply,
                 PopAction popAction) {
-            super(call, waiters, family, keys, minSize, timeoutMillis, emptyReply);
+            super(call, waiters, type, keys, minSize, timeoutMillis, emptyReply);
             this.keys = keys;
             this.decoder = decoder;
-            this.type = family == CommandFamily.LIST ? "list" : "zset";
+            this.type = type;
             this.minSize = minSize;
             this.popAction = popAction;
         }

@@ -10,6 +10,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.rdb.DumpException;
 import io.murmur.redis.rdb.DumpPayload;
@@ -17,12 +18,8 @@ import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.RdbValueConverter;
-import java.util.List;
 import java.util.Optional;
 
 /** Implements DUMP and RESTORE, which transfer values between servers in Redis' serialization format. */
@@ -49,18 +46,10 @@ public final class DumpCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.reading(
-                        "dump", 2, KeyPositions.ONE, "2.6.0", "Serializes a key's value in Redis' format.", this::dump),
-                restoreCommand("restore", "2.6.0", "Creates a key from a DUMP payload."),
-                restoreCommand("restore-asking", "3.0.0", "Variant of RESTORE that Redis Cluster sends for MIGRATE."));
-    }
-
-    private Command restoreCommand(String name, String since, String summary) {
-        return Command.writing(name, -4, KeyPositions.ONE, since, summary, this::restore)
-                .wrappedBy(keyspace::atomically)
-                .with(Flag.DENYOOM);
+    public void register(CommandHandlers handlers) {
+        handlers.add("dump", this::dump);
+        handlers.add("restore", this::restore, keyspace::atomically);
+        handlers.add("restore-asking", this::restore, keyspace::atomically);
     }
 
     private void dump(CommandCall call) {

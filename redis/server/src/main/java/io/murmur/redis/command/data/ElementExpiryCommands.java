@@ -5,14 +5,14 @@ import static io.murmur.redis.command.data.HashCommands.words;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.model.Cell;
+import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.ExpiryUpdates.Condition;
 import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import java.util.Locale;
@@ -23,62 +23,36 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> the collection type
  */
-final class ElementExpiryCommands<C extends ExpiringElements<?>> {
+final class ElementExpiryCommands<C extends ExpiringElements<?>> implements CommandGroup {
 
     private final Keyspace keyspace;
     private final CollectionAccessor<C> collections;
     private final ElementClause names;
     private final String prefix;
-    private final String since;
 
     /**
      * Creates the commands for one collection type.
      *
      * @param prefix the prefix of the command names, "h" or "s"
-     * @param since the Redis version that introduced the commands
      */
-    ElementExpiryCommands(
-            Keyspace keyspace, CollectionAccessor<C> collections, ElementClause names, String prefix, String since) {
+    ElementExpiryCommands(Keyspace keyspace, CollectionAccessor<C> collections, ElementClause names, String prefix) {
         this.keyspace = keyspace;
         this.collections = collections;
         this.names = names;
         this.prefix = prefix;
-        this.since = since;
     }
 
-    List<Command> commands() {
-        String noun = names.name().toLowerCase(Locale.ROOT);
-        return List.of(
-                expireCommand("expire", "Sets the TTL of " + noun + " in seconds.", ExpiryOption.EX),
-                expireCommand("pexpire", "Sets the TTL of " + noun + " in milliseconds.", ExpiryOption.PX),
-                expireCommand(
-                        "expireat", "Sets the expiry of " + noun + " as Unix time in seconds.", ExpiryOption.EXAT),
-                expireCommand(
-                        "pexpireat",
-                        "Sets the expiry of " + noun + " as Unix time in milliseconds.",
-                        ExpiryOption.PXAT),
-                ttlCommand("ttl", "Returns the TTL of " + noun + " in seconds.", TtlFormat.SECONDS_LEFT),
-                ttlCommand("pttl", "Returns the TTL of " + noun + " in milliseconds.", TtlFormat.MILLIS_LEFT),
-                ttlCommand(
-                        "expiretime",
-                        "Returns the expiry of " + noun + " as Unix time in seconds.",
-                        TtlFormat.AT_SECOND),
-                ttlCommand(
-                        "pexpiretime",
-                        "Returns the expiry of " + noun + " as Unix time in milliseconds.",
-                        TtlFormat.AT_MILLI),
-                HashCommands.writing(prefix + "persist", -5, since, "Removes the TTL of " + noun + ".", this::persist)
-                        .with(Flag.FAST));
-    }
-
-    private Command expireCommand(String name, String summary, ExpiryOption expiry) {
-        return HashCommands.writing(prefix + name, -6, since, summary, call -> expire(call, expiry))
-                .with(Flag.FAST);
-    }
-
-    private Command ttlCommand(String name, String summary, TtlFormat format) {
-        return HashCommands.reading(prefix + name, -5, since, summary, call -> ttl(call, format))
-                .with(Flag.FAST);
+    @Override
+    public void register(CommandHandlers handlers) {
+        handlers.add(prefix + "expire", call -> expire(call, ExpiryOption.EX));
+        handlers.add(prefix + "pexpire", call -> expire(call, ExpiryOption.PX));
+        handlers.add(prefix + "expireat", call -> expire(call, ExpiryOption.EXAT));
+        handlers.add(prefix + "pexpireat", call -> expire(call, ExpiryOption.PXAT));
+        handlers.add(prefix + "ttl", call -> ttl(call, TtlFormat.SECONDS_LEFT));
+        handlers.add(prefix + "pttl", call -> ttl(call, TtlFormat.MILLIS_LEFT));
+        handlers.add(prefix + "expiretime", call -> ttl(call, TtlFormat.AT_SECOND));
+        handlers.add(prefix + "pexpiretime", call -> ttl(call, TtlFormat.AT_MILLI));
+        handlers.add(prefix + "persist", this::persist);
     }
 
     private void expire(CommandCall call, ExpiryOption expiry) {

@@ -2,17 +2,14 @@ package io.murmur.redis.command.data;
 
 import io.murmur.protocol.wire.ExpiringValue;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.ExpiryUpdates.Condition;
 import io.murmur.redis.command.data.ExpiryUpdates.TtlFormat;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,34 +23,16 @@ public final class ExpiryCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                expireCommand("expire", "1.0.0", "Sets a key's TTL in seconds.", ExpiryOption.EX),
-                expireCommand("pexpire", "2.6.0", "Sets a key's TTL in milliseconds.", ExpiryOption.PX),
-                expireCommand("expireat", "1.2.0", "Sets a key's expiry as Unix time in seconds.", ExpiryOption.EXAT),
-                expireCommand(
-                        "pexpireat", "2.6.0", "Sets a key's expiry as Unix time in milliseconds.", ExpiryOption.PXAT),
-                ttlCommand("ttl", "1.0.0", "Returns a key's TTL in seconds.", TtlFormat.SECONDS_LEFT),
-                ttlCommand("pttl", "2.6.0", "Returns a key's TTL in milliseconds.", TtlFormat.MILLIS_LEFT),
-                ttlCommand(
-                        "expiretime", "7.0.0", "Returns a key's expiry as Unix time in seconds.", TtlFormat.AT_SECOND),
-                ttlCommand(
-                        "pexpiretime",
-                        "7.0.0",
-                        "Returns a key's expiry as Unix time in milliseconds.",
-                        TtlFormat.AT_MILLI),
-                Command.writing("persist", 2, KeyPositions.ONE, "2.2.0", "Removes a key's TTL.", this::persist)
-                        .with(Flag.FAST));
-    }
-
-    private Command expireCommand(String name, String since, String summary, ExpiryOption expiry) {
-        return Command.writing(name, -3, KeyPositions.ONE, since, summary, call -> expire(call, expiry))
-                .with(Flag.FAST);
-    }
-
-    private Command ttlCommand(String name, String since, String summary, TtlFormat format) {
-        return Command.reading(name, 2, KeyPositions.ONE, since, summary, call -> ttl(call, format))
-                .with(Flag.FAST);
+    public void register(CommandHandlers handlers) {
+        handlers.add("expire", call -> expire(call, ExpiryOption.EX));
+        handlers.add("pexpire", call -> expire(call, ExpiryOption.PX));
+        handlers.add("expireat", call -> expire(call, ExpiryOption.EXAT));
+        handlers.add("pexpireat", call -> expire(call, ExpiryOption.PXAT));
+        handlers.add("ttl", call -> ttl(call, TtlFormat.SECONDS_LEFT));
+        handlers.add("pttl", call -> ttl(call, TtlFormat.MILLIS_LEFT));
+        handlers.add("expiretime", call -> ttl(call, TtlFormat.AT_SECOND));
+        handlers.add("pexpiretime", call -> ttl(call, TtlFormat.AT_MILLI));
+        handlers.add("persist", this::persist);
     }
 
     private void expire(CommandCall call, ExpiryOption expiry) {

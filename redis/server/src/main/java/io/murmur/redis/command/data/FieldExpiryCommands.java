@@ -1,20 +1,16 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.readWrite;
 import static io.murmur.redis.command.data.HashCommands.value;
 import static io.murmur.redis.command.data.HashCommands.words;
-import static io.murmur.redis.command.data.HashCommands.writing;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Implements the commands for hash field expiry, such as HEXPIRE, HTTL, HGETEX and HSETEX. */
@@ -29,16 +25,11 @@ public final class FieldExpiryCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        List<Command> commands = new ArrayList<>(
-                new ElementExpiryCommands<>(keyspace, hashes, ElementClause.FIELDS, "h", "7.4.0").commands());
-        commands.add(readWrite("hgetdel", -5, "8.0.0", "Deletes fields and returns their values.", this::getAndDelete)
-                .with(Flag.FAST));
-        commands.add(readWrite("hgetex", -5, "8.0.0", "Returns field values and sets their expiry.", this::getAndExpire)
-                .with(Flag.FAST));
-        commands.add(writing("hsetex", -6, "8.0.0", "Sets fields and their expiry.", this::setAndExpire)
-                .with(Flag.DENYOOM, Flag.FAST));
-        return commands;
+    public void register(CommandHandlers handlers) {
+        new ElementExpiryCommands<>(keyspace, hashes, ElementClause.FIELDS, "h").register(handlers);
+        handlers.add("hgetdel", this::getAndDelete);
+        handlers.add("hgetex", this::getAndExpire);
+        handlers.add("hsetex", this::setAndExpire);
     }
 
     private void getAndDelete(CommandCall call) {

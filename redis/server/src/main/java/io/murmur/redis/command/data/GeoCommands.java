@@ -4,20 +4,15 @@ import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.geo.GeoPoint;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyOption;
-import io.murmur.redis.session.KeyPositions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Implements the geo commands, which operate on sorted sets. */
@@ -31,52 +26,17 @@ final class GeoCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        KeyPositions one = KeyPositions.ONE;
-        return List.of(
-                Command.writing("geoadd", -5, one, "3.2.0", "Sets the positions of members.", this::add)
-                        .with(Flag.DENYOOM),
-                Command.reading(
-                        "geopos",
-                        -2,
-                        one,
-                        "3.2.0",
-                        "Returns the positions of members.",
-                        call -> describe(call, GeoFormat::coordinates, Reply.NIL_ARRAY)),
-                Command.reading(
-                        "geohash",
-                        -2,
-                        one,
-                        "3.2.0",
-                        "Returns the geohashes of members.",
-                        call -> describe(call, point -> Reply.bulk(point.geohash()), Reply.NIL)),
-                Command.reading("geodist", -4, one, "3.2.0", "Returns the distance between members.", this::distance),
-                Command.reading(
-                        "geosearch", -7, one, "6.2.0", "Finds members in a circle, box or polygon.", this::search),
-                Command.readWrite(
-                                "geosearchstore",
-                                -8,
-                                KeyPositions.TWO,
-                                "6.2.0",
-                                "Stores the result of GEOSEARCH.",
-                                this::search)
-                        .with(Flag.DENYOOM),
-                radiusCommand("georadius", 6, "Finds members near a position, optionally storing the result."),
-                radiusCommand("georadiusbymember", 5, "Finds members near a member, optionally storing the result."),
-                Command.reading("georadius_ro", -6, one, "3.2.10", "Read-only variant of GEORADIUS.", this::search),
-                Command.reading(
-                        "georadiusbymember_ro",
-                        -5,
-                        one,
-                        "3.2.10",
-                        "Read-only variant of GEORADIUSBYMEMBER.",
-                        this::search));
-    }
-
-    private Command radiusCommand(String name, int firstOption, String summary) {
-        KeyOption target = new KeyOption(Set.of("STORE", "STOREDIST"), firstOption, Map.of("COUNT", 1));
-        return Command.readWrite(name, -firstOption, KeyPositions.ONE.with(target), "3.2.0", summary, this::search)
-                .with(Flag.DENYOOM, Flag.MOVABLEKEYS);
+    public void register(CommandHandlers handlers) {
+        handlers.add("geoadd", this::add);
+        handlers.add("geopos", call -> describe(call, GeoFormat::coordinates, Reply.NIL_ARRAY));
+        handlers.add("geohash", call -> describe(call, point -> Reply.bulk(point.geohash()), Reply.NIL));
+        handlers.add("geodist", this::distance);
+        handlers.add("geosearch", this::search);
+        handlers.add("geosearchstore", this::search);
+        handlers.add("georadius", this::search);
+        handlers.add("georadiusbymember", this::search);
+        handlers.add("georadius_ro", this::search);
+        handlers.add("georadiusbymember_ro", this::search);
     }
 
     private void add(CommandCall call) {

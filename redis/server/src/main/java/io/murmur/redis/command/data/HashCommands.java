@@ -10,15 +10,13 @@ import io.murmur.datatypes.collection.HashFields;
 import io.murmur.datatypes.collection.HashFields.Field;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,72 +40,23 @@ public final class HashCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                writing("hset", -4, "2.0.0", "Sets fields of a hash.", call -> set(call, true))
-                        .with(Flag.DENYOOM, Flag.FAST),
-                writing("hmset", -4, "2.0.0", "Sets fields of a hash.", call -> set(call, false))
-                        .with(Flag.DENYOOM, Flag.FAST),
-                writing("hsetnx", 4, "2.0.0", "Sets a field that does not exist.", this::setIfAbsent)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                writing("hdel", -3, "2.0.0", "Deletes fields of a hash.", this::delete)
-                        .with(Flag.FAST),
-                readWrite("hincrby", 4, "2.0.0", "Increments a field by an integer.", this::increment)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                readWrite(
-                                "hincrbyfloat",
-                                4,
-                                "2.6.0",
-                                "Increments a field by a floating-point number.",
-                                this::incrementByFloat)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                reading("hget", 3, "2.0.0", "Returns the value of a field.", this::get)
-                        .with(Flag.FAST),
-                reading("hmget", -3, "2.0.0", "Returns the values of fields.", this::getAll)
-                        .with(Flag.FAST),
-                reading(
-                        "hgetall",
-                        2,
-                        "2.0.0",
-                        "Returns all fields and their values.",
-                        call -> selectAll(call, HashCommands::pairs)),
-                reading(
-                        "hkeys",
-                        2,
-                        "2.0.0",
-                        "Returns the names of all fields.",
-                        call -> selectAll(call, HashCommands::names)),
-                reading(
-                        "hvals",
-                        2,
-                        "2.0.0",
-                        "Returns the values of all fields.",
-                        call -> selectAll(call, HashCommands::values)),
-                reading(
-                                "hlen",
-                                2,
-                                "2.0.0",
-                                "Counts the fields.",
-                                call -> hashes.read(call, hash -> Reply.number(hash.size())))
-                        .with(Flag.FAST),
-                reading("hstrlen", 3, "3.2.0", "Returns the length of a field's value.", this::length)
-                        .with(Flag.FAST),
-                reading("hexists", 3, "2.0.0", "Returns whether a field exists.", this::exists)
-                        .with(Flag.FAST),
-                reading("hrandfield", -2, "6.2.0", "Returns random fields.", this::randomFields),
-                reading("hscan", -3, "2.8.0", "Iterates over the fields.", this::scan));
-    }
-
-    static Command reading(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.reading(name, arity, KeyPositions.ONE, since, summary, handler);
-    }
-
-    static Command writing(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.writing(name, arity, KeyPositions.ONE, since, summary, handler);
-    }
-
-    static Command readWrite(String name, int arity, String since, String summary, Command.Handler handler) {
-        return Command.readWrite(name, arity, KeyPositions.ONE, since, summary, handler);
+    public void register(CommandHandlers handlers) {
+        handlers.add("hset", call -> set(call, true));
+        handlers.add("hmset", call -> set(call, false));
+        handlers.add("hsetnx", this::setIfAbsent);
+        handlers.add("hdel", this::delete);
+        handlers.add("hincrby", this::increment);
+        handlers.add("hincrbyfloat", this::incrementByFloat);
+        handlers.add("hget", this::get);
+        handlers.add("hmget", this::getAll);
+        handlers.add("hgetall", call -> selectAll(call, HashCommands::pairs));
+        handlers.add("hkeys", call -> selectAll(call, HashCommands::names));
+        handlers.add("hvals", call -> selectAll(call, HashCommands::values));
+        handlers.add("hlen", call -> hashes.read(call, hash -> Reply.number(hash.size())));
+        handlers.add("hstrlen", this::length);
+        handlers.add("hexists", this::exists);
+        handlers.add("hrandfield", this::randomFields);
+        handlers.add("hscan", this::scan);
     }
 
     static Reply value(HashFields hash, BinaryString name) {

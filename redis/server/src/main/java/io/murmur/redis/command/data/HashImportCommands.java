@@ -5,21 +5,17 @@ import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.collection.HashFields;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.pubsub.ReplyWithFieldChanges;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.List;
 
 /** Implements HIMPORT, which writes many hashes with the same fields. A connection sends the field names only once. */
 public final class HashImportCommands implements CommandGroup {
-
-    private static final String SINCE = "8.10.0";
 
     private final Keyspace keyspace;
 
@@ -28,58 +24,16 @@ public final class HashImportCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(Command.container(
-                "himport",
-                SINCE,
-                "Writes many hashes with the same fields.",
-                Command.keyless(
-                                "himport|prepare",
-                                -4,
-                                SINCE,
-                                "Defines a named list of fields (a fieldset).",
-                                this::prepare)
-                        .notInScripts()
-                        .with(Flag.DENYOOM),
-                Command.writing(
-                                "himport|set",
-                                -5,
-                                KeyPositions.AFTER_SUBCOMMAND,
-                                SINCE,
-                                "Writes a hash of prepared fields.",
-                                this::set)
-                        .with(Flag.DENYOOM),
-                Command.keyless(
-                                "himport|discard",
-                                3,
-                                SINCE,
-                                "Discards a fieldset.",
-                                call -> call.reply(
-                                        call.session()
-                                                        .fieldsets()
-                                                        .discard(call.request().argument(2))
-                                                ? Reply.ONE
-                                                : Reply.ZERO))
-                        .notInScripts(),
-                Command.keyless(
-                                "himport|discardall",
-                                2,
-                                SINCE,
-                                "Discards all fieldsets.",
-                                call -> call.reply(
-                                        Reply.number(call.session().fieldsets().discardAll())))
-                        .notInScripts(),
-                Command.help(
-                        "himport",
-                        SINCE,
-                        "PREPARE <name> <field> [<field> ...]",
-                        "    Define a named list of fields (a fieldset) for this connection.",
-                        "SET <key> <name> <value> [<value> ...]",
-                        "    Replace the key with a hash of the fieldset's fields and these values.",
-                        "DISCARD <name>",
-                        "    Discard a fieldset.",
-                        "DISCARDALL",
-                        "    Discard all fieldsets.")));
+    public void register(CommandHandlers handlers) {
+        handlers.add("himport|prepare", this::prepare);
+        handlers.add("himport|set", this::set);
+        handlers.add(
+                "himport|discard",
+                call -> call.reply(
+                        call.session().fieldsets().discard(call.request().argument(2)) ? Reply.ONE : Reply.ZERO));
+        handlers.add(
+                "himport|discardall",
+                call -> call.reply(Reply.number(call.session().fieldsets().discardAll())));
     }
 
     private void prepare(CommandCall call) {

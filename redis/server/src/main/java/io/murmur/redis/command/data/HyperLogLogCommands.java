@@ -7,14 +7,12 @@ import io.murmur.datatypes.hyperloglog.CorruptRegistersException;
 import io.murmur.datatypes.hyperloglog.HyperLogLog;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -39,29 +37,11 @@ final class HyperLogLogCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.writing("pfadd", -2, KeyPositions.ONE, "2.8.9", "Adds elements to a HyperLogLog.", this::add)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.reading(
-                                "pfcount",
-                                -2,
-                                KeyPositions.ALL,
-                                "2.8.9",
-                                "Estimates the number of distinct elements.",
-                                this::count)
-                        .with(Flag.MAY_REPLICATE),
-                Command.readWrite("pfmerge", -2, KeyPositions.ALL, "2.8.9", "Merges HyperLogLogs.", this::merge)
-                        .with(Flag.DENYOOM)
-                        .wrappedBy(keyspace::atomically),
-                Command.readWrite(
-                                "pfdebug",
-                                3,
-                                KeyPositions.AFTER_SUBCOMMAND,
-                                "2.8.9",
-                                "Inspects or converts the encoding of a HyperLogLog.",
-                                this::debug)
-                        .with(Flag.DENYOOM));
+    public void register(CommandHandlers handlers) {
+        handlers.add("pfadd", this::add);
+        handlers.add("pfcount", this::count);
+        handlers.add("pfmerge", this::merge, keyspace::atomically);
+        handlers.add("pfdebug", this::debug);
     }
 
     private void add(CommandCall call) {

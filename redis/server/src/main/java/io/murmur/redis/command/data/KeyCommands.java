@@ -9,6 +9,7 @@ import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
@@ -16,13 +17,10 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ValueType;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -52,61 +50,28 @@ public final class KeyCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        KeyPositions one = KeyPositions.ONE;
-        KeyPositions all = KeyPositions.ALL;
-        return List.of(
-                Command.reading("exists", -2, all, "1.0.0", "Counts keys that exist.", this::count)
-                        .with(Flag.FAST),
-                Command.reading("touch", -2, all, "3.2.1", "Counts keys that exist.", this::count)
-                        .with(Flag.FAST),
-                Command.writing("del", -2, all, "1.0.0", "Deletes keys.", this::delete),
-                Command.writing("unlink", -2, all, "4.0.0", "Deletes keys.", this::delete)
-                        .with(Flag.FAST),
-                Command.reading("type", 2, one, "1.0.0", "Returns the type of a key's value.", this::type)
-                        .with(Flag.FAST),
-                Command.readWrite("copy", -3, KeyPositions.TWO, "6.2.0", "Copies a value to another key.", this::copy)
-                        .with(Flag.DENYOOM)
-                        .wrappedBy(keyspace::atomically),
-                Command.readWrite("move", 3, one, "1.0.0", "Moves a key to another database.", this::moveToDatabase)
-                        .with(Flag.FAST)
-                        .wrappedBy(keyspace::atomically),
-                Command.readWrite("rename", 3, KeyPositions.TWO, "1.0.0", "Renames a key.", this::rename)
-                        .wrappedBy(keyspace::atomically),
-                Command.readWrite(
-                                "renamenx",
-                                3,
-                                KeyPositions.TWO,
-                                "1.0.0",
-                                "Renames a key unless the new name exists.",
-                                this::renameIfAbsent)
-                        .with(Flag.FAST)
-                        .wrappedBy(keyspace::atomically),
-                Command.container(
-                        "object",
-                        "2.2.3",
-                        "Inspects a key's value.",
-                        objectSubcommand("encoding", "Returns the encoding that Redis would use.", this::encoding),
-                        objectSubcommand("refcount", "Returns 1.", (call, found) -> Reply.ONE),
-                        objectSubcommand(
-                                "idletime",
-                                "Returns the seconds since the key was last written.",
-                                (call, found) -> idle(found)),
-                        objectSubcommand(
-                                "freq",
-                                "Returns the key's access count on this node since HOTKEYS START.",
-                                (call, found) -> frequency(call)),
-                        Command.help(
-                                "object",
-                                "6.2.0",
-                                "ENCODING <key>",
-                                "    Return the encoding that Redis would use for the key's value.",
-                                "FREQ <key>",
-                                "    Return the key's access count on this node since HOTKEYS START.",
-                                "IDLETIME <key>",
-                                "    Return how many seconds ago the key was written; reads are not tracked.",
-                                "REFCOUNT <key>",
-                                "    Return 1.")));
+    public void register(CommandHandlers handlers) {
+        handlers.add("exists", this::count);
+        handlers.add("touch", this::count);
+        handlers.add("del", this::delete);
+        handlers.add("unlink", this::delete);
+        handlers.add("type", this::type);
+        handlers.add("copy", this::copy, keyspace::atomically);
+        handlers.add("move", this::moveToDatabase, keyspace::atomically);
+        handlers.add("rename", this::rename, keyspace::atomically);
+        handlers.add("renamenx", this::renameIfAbsent, keyspace::atomically);
+        handlers.add("object|encoding", inspecting(this::encoding));
+        handlers.add("object|refcount", inspecting((call, found) -> Reply.ONE));
+        handlers.add("object|idletime", inspecting((call, found) -> idle(found)));
+        handlers.add("object|freq", inspecting((call, found) -> frequency(call)));
+    }
+
+    private Command.Handler inspecting(BiFunction<CommandCall, Cell.Live, Reply> reply) {
+        return call -> keyspace.read(
+                call,
+                call.request().argument(2),
+                found -> found == null ? Reply.NIL : reply.apply(call, found),
+                call::reply);
     }
 
     private void count(CommandCall call) {
@@ -256,20 +221,6 @@ public final class KeyCommands implements CommandGroup {
     private static final String NO_FREQUENCY =
             "ERR access frequency not tracked: run HOTKEYS START METRICS 1 CPU on this"
                     + " node, and retry after it has served some traffic";
-
-    private Command objectSubcommand(String name, String summary, BiFunction<CommandCall, Cell.Live, Reply> reply) {
-        return Command.reading(
-                "object|" + name,
-                3,
-                KeyPositions.AFTER_SUBCOMMAND,
-                "2.2.3",
-                summary,
-                call -> keyspace.read(
-                        call,
-                        call.request().argument(2),
-                        found -> found == null ? Reply.NIL : reply.apply(call, found),
-                        call::reply));
-    }
 
     private Reply encoding(CommandCall call, Cell.Live found) {
         String collectionEncoding =

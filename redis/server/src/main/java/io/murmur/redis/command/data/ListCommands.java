@@ -1,24 +1,19 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.readWrite;
-import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.words;
-import static io.murmur.redis.command.data.HashCommands.writing;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.RankRange;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -35,62 +30,25 @@ public final class ListCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                pushCommand("lpush", "1.0.0", "Prepends elements to a list.", true, false),
-                pushCommand("rpush", "1.0.0", "Appends elements to a list.", false, false),
-                pushCommand("lpushx", "2.2.0", "Prepends elements to an existing list.", true, true),
-                pushCommand("rpushx", "2.2.0", "Appends elements to an existing list.", false, true),
-                readWrite("lpop", -2, "1.0.0", "Removes and returns the first elements.", call -> pop(call, true))
-                        .with(Flag.FAST),
-                readWrite("rpop", -2, "1.0.0", "Removes and returns the last elements.", call -> pop(call, false))
-                        .with(Flag.FAST),
-                reading(
-                                "llen",
-                                2,
-                                "1.0.0",
-                                "Counts the elements.",
-                                call -> lists.read(call, list -> Reply.number(list.size())))
-                        .with(Flag.FAST),
-                reading("lrange", 4, "1.0.0", "Returns a range of elements.", this::range),
-                reading("lindex", 3, "1.0.0", "Returns the element at an index.", this::at),
-                reading("lpos", -3, "6.0.6", "Returns the indexes of an element.", this::positions),
-                writing("lset", 4, "1.0.0", "Sets the element at an index.", this::set)
-                        .with(Flag.DENYOOM),
-                writing("linsert", 5, "2.2.0", "Inserts an element before or after another.", this::insert)
-                        .with(Flag.DENYOOM),
-                writing("lrem", 4, "1.0.0", "Removes occurrences of an element.", this::remove),
-                writing("ltrim", 4, "1.0.0", "Trims a list to a range.", this::trim),
-                Command.readWrite(
-                                "lmove",
-                                5,
-                                KeyPositions.TWO,
-                                "6.2.0",
-                                "Moves an element to another list.",
-                                call -> move(
-                                        call, ElementMove.ofOne(isLeft(call.request(), 3), isLeft(call.request(), 4))))
-                        .with(Flag.DENYOOM),
-                Command.readWrite(
-                                "lmovem",
-                                -5,
-                                KeyPositions.TWO,
-                                "8.10.0",
-                                "Moves elements to another list.",
-                                this::moveAll)
-                        .with(Flag.DENYOOM),
-                Command.readWrite(
-                                "rpoplpush",
-                                3,
-                                KeyPositions.TWO,
-                                "1.2.0",
-                                "Moves the last element to another list.",
-                                call -> move(call, ElementMove.ofOne(false, true)))
-                        .with(Flag.DENYOOM));
-    }
-
-    private Command pushCommand(String name, String since, String summary, boolean isLeft, boolean onlyIfExists) {
-        return writing(name, -3, since, summary, call -> push(call, isLeft, onlyIfExists))
-                .with(Flag.DENYOOM, Flag.FAST);
+    public void register(CommandHandlers handlers) {
+        handlers.add("lpush", call -> push(call, true, false));
+        handlers.add("rpush", call -> push(call, false, false));
+        handlers.add("lpushx", call -> push(call, true, true));
+        handlers.add("rpushx", call -> push(call, false, true));
+        handlers.add("lpop", call -> pop(call, true));
+        handlers.add("rpop", call -> pop(call, false));
+        handlers.add("llen", call -> lists.read(call, list -> Reply.number(list.size())));
+        handlers.add("lrange", this::range);
+        handlers.add("lindex", this::at);
+        handlers.add("lpos", this::positions);
+        handlers.add("lset", this::set);
+        handlers.add("linsert", this::insert);
+        handlers.add("lrem", this::remove);
+        handlers.add("ltrim", this::trim);
+        handlers.add(
+                "lmove", call -> move(call, ElementMove.ofOne(isLeft(call.request(), 3), isLeft(call.request(), 4))));
+        handlers.add("lmovem", this::moveAll);
+        handlers.add("rpoplpush", call -> move(call, ElementMove.ofOne(false, true)));
     }
 
     static Reply bulk(BinaryString element) {

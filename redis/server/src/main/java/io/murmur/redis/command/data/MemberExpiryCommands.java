@@ -1,23 +1,17 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.writing;
-
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
 /** Implements the commands for set member expiry, such as SEXPIRE, STTL and SADDEX. */
 public final class MemberExpiryCommands implements CommandGroup {
-
-    private static final String SINCE = "8.12.0";
 
     private final Keyspace keyspace;
     private final CollectionAccessor<MemberSet> sets;
@@ -28,12 +22,9 @@ public final class MemberExpiryCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        List<Command> commands = new ArrayList<>(
-                new ElementExpiryCommands<>(keyspace, sets, ElementClause.MEMBERS, "s", SINCE).commands());
-        commands.add(writing("saddex", -5, SINCE, "Adds members and sets their expiry.", this::add)
-                .with(Flag.DENYOOM, Flag.FAST));
-        return commands;
+    public void register(CommandHandlers handlers) {
+        new ElementExpiryCommands<>(keyspace, sets, ElementClause.MEMBERS, "s").register(handlers);
+        handlers.add("saddex", this::add);
     }
 
     private void add(CommandCall call) {

@@ -9,16 +9,14 @@ import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
 import io.murmur.redis.backend.DataBackend.KeyPage;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Databases;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import io.murmur.redis.value.ValueType;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -74,29 +72,14 @@ public final class ScanCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        KeyPositions none = KeyPositions.NONE;
-        return List.of(
-                Command.reading("scan", -2, none, "2.8.0", "Iterates over all keys.", this::scan),
-                Command.reading("clusterscan", -2, none, "9.1.0", "Iterates over all keys.", this::scanCluster),
-                Command.reading("keys", 2, none, "1.0.0", "Returns all keys that match a pattern.", this::keys),
-                Command.reading("dbsize", 1, none, "1.0.0", "Counts all keys.", this::count)
-                        .with(Flag.FAST),
-                Command.reading("randomkey", 1, none, "1.0.0", "Returns a random key.", this::randomKey),
-                Command.writing(
-                        "flushall",
-                        -1,
-                        none,
-                        "1.0.0",
-                        "Deletes all keys in all databases of the connection's cache.",
-                        call -> flush(call, databases.allWritable(call))),
-                Command.writing(
-                        "flushdb",
-                        -1,
-                        none,
-                        "1.0.0",
-                        "Deletes all keys of the selected database.",
-                        call -> flush(call, List.of(call.cache()))));
+    public void register(CommandHandlers handlers) {
+        handlers.add("scan", this::scan);
+        handlers.add("clusterscan", this::scanCluster);
+        handlers.add("keys", this::keys);
+        handlers.add("dbsize", this::count);
+        handlers.add("randomkey", this::randomKey);
+        handlers.add("flushall", call -> flush(call, databases.allWritable(call)));
+        handlers.add("flushdb", call -> flush(call, List.of(call.cache())));
     }
 
     // ---- SCAN

@@ -1,23 +1,18 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.readWrite;
-import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.words;
-import static io.murmur.redis.command.data.HashCommands.writing;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -43,74 +38,30 @@ public final class SetCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                writing("sadd", -3, "1.0.0", "Adds members to a set.", this::add)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                writing("srem", -3, "1.0.0", "Removes members from a set.", this::remove)
-                        .with(Flag.FAST),
-                readWrite("spop", -2, "1.0.0", "Removes and returns random members.", this::pop)
-                        .with(Flag.FAST),
-                reading("smembers", 2, "1.0.0", "Returns all members.", this::members),
-                reading(
-                                "scard",
-                                2,
-                                "1.0.0",
-                                "Counts the members.",
-                                call -> sets.read(call, set -> Reply.number(set.size())))
-                        .with(Flag.FAST),
-                reading(
-                                "sismember",
-                                3,
-                                "1.0.0",
-                                "Returns whether a set contains a member.",
-                                call -> sets.read(call, set -> membership(set, word(call, 2))))
-                        .with(Flag.FAST),
-                reading(
-                                "smismember",
-                                -3,
-                                "6.2.0",
-                                "Returns whether a set contains each given member.",
-                                this::memberships)
-                        .with(Flag.FAST),
-                reading("srandmember", -2, "1.0.0", "Returns random members.", this::randomMembers),
-                reading("sscan", -3, "2.8.0", "Iterates over the members.", this::scan),
-                Command.readWrite("smove", 4, KeyPositions.TWO, "1.0.0", "Moves a member to another set.", this::move)
-                        .with(Flag.FAST),
-                combining("sinter", "Returns the intersection of sets.", SetOperation.INTERSECTION),
-                combining("sunion", "Returns the union of sets.", SetOperation.UNION),
-                combining("sdiff", "Returns the difference of sets.", SetOperation.DIFFERENCE),
-                storing("sinterstore", "Stores the intersection of sets.", SetOperation.INTERSECTION),
-                storing("sunionstore", "Stores the union of sets.", SetOperation.UNION),
-                storing("sdiffstore", "Stores the difference of sets.", SetOperation.DIFFERENCE),
-                counting(
-                        "sintercard",
-                        "7.0.0",
-                        "Returns the size of the intersection of sets.",
-                        SetOperation.INTERSECTION),
-                counting("sunioncard", "8.10.0", "Returns the size of the union of sets.", SetOperation.UNION),
-                counting(
-                        "sdiffcard", "8.10.0", "Returns the size of the difference of sets.", SetOperation.DIFFERENCE));
+    public void register(CommandHandlers handlers) {
+        handlers.add("sadd", this::add);
+        handlers.add("srem", this::remove);
+        handlers.add("spop", this::pop);
+        handlers.add("smembers", this::members);
+        handlers.add("scard", call -> sets.read(call, set -> Reply.number(set.size())));
+        handlers.add("sismember", call -> sets.read(call, set -> membership(set, word(call, 2))));
+        handlers.add("smismember", this::memberships);
+        handlers.add("srandmember", this::randomMembers);
+        handlers.add("sscan", this::scan);
+        handlers.add("smove", this::move);
+        handlers.add("sinter", call -> combine(call, SetOperation.INTERSECTION));
+        handlers.add("sunion", call -> combine(call, SetOperation.UNION));
+        handlers.add("sdiff", call -> combine(call, SetOperation.DIFFERENCE));
+        handlers.add("sinterstore", call -> store(call, SetOperation.INTERSECTION));
+        handlers.add("sunionstore", call -> store(call, SetOperation.UNION));
+        handlers.add("sdiffstore", call -> store(call, SetOperation.DIFFERENCE));
+        handlers.add("sintercard", call -> count(call, SetOperation.INTERSECTION));
+        handlers.add("sunioncard", call -> count(call, SetOperation.UNION));
+        handlers.add("sdiffcard", call -> count(call, SetOperation.DIFFERENCE));
     }
 
-    private Command counting(String name, String since, String summary, SetOperation operation) {
-        return Command.reading(name, -3, KeyPositions.counted(1), since, summary, call -> count(call, operation))
-                .with(Flag.MOVABLEKEYS);
-    }
-
-    private Command combining(String name, String summary, SetOperation operation) {
-        return Command.reading(
-                name,
-                -2,
-                KeyPositions.ALL,
-                "1.0.0",
-                summary,
-                call -> sets.readAll(call, call.request().arguments(1), all -> distinct(operation.members(all))));
-    }
-
-    private Command storing(String name, String summary, SetOperation operation) {
-        return Command.readWrite(name, -3, KeyPositions.ALL, "1.0.0", summary, call -> store(call, operation))
-                .with(Flag.DENYOOM);
+    private void combine(CommandCall call, SetOperation operation) {
+        sets.readAll(call, call.request().arguments(1), all -> distinct(operation.members(all)));
     }
 
     private static Reply distinct(Collection<BinaryString> members) {

@@ -13,19 +13,14 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyOption;
-import io.murmur.redis.session.KeyPositions;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * level, so is one whose BY or GET patterns read other keys.
  */
 public final class SortCommands implements CommandGroup {
-
-    private static final KeyPositions KEYS = KeyPositions.ONE.withPatterns("BY", "GET");
-    private static final KeyOption TARGET = new KeyOption(Set.of("STORE"), 2, Map.of("LIMIT", 2, "BY", 1, "GET", 1));
 
     /** The maximum estimated memory, in bytes, for the key names expanded from BY and GET patterns. */
     static final long MAX_LOOKUP_BYTES = 32 << 20;
@@ -52,24 +44,9 @@ public final class SortCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                Command.readWrite(
-                                "sort",
-                                -2,
-                                KEYS.with(TARGET),
-                                "1.0.0",
-                                "Sorts a list, set or sorted set, optionally storing the result.",
-                                call -> sort(call, new SortOptions(call.request(), true)))
-                        .with(Flag.DENYOOM, Flag.MOVABLEKEYS),
-                Command.reading(
-                                "sort_ro",
-                                -2,
-                                KEYS,
-                                "7.0.0",
-                                "Read-only variant of SORT.",
-                                call -> sort(call, new SortOptions(call.request(), false)))
-                        .with(Flag.MOVABLEKEYS));
+    public void register(CommandHandlers handlers) {
+        handlers.add("sort", call -> sort(call, new SortOptions(call.request(), true)));
+        handlers.add("sort_ro", call -> sort(call, new SortOptions(call.request(), false)));
     }
 
     private void sort(CommandCall call, SortOptions options) {

@@ -8,14 +8,12 @@ import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.model.Cell;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -43,33 +41,14 @@ public final class SortedSetAlgebra implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                combining("zunion", "Returns the union of sets.", SetOperation.UNION),
-                combining("zinter", "Returns the intersection of sets.", SetOperation.INTERSECTION),
-                combining("zdiff", "Returns the difference of sets.", SetOperation.DIFFERENCE),
-                storing("zunionstore", "Stores the union of sets.", SetOperation.UNION),
-                storing("zinterstore", "Stores the intersection of sets.", SetOperation.INTERSECTION),
-                storing("zdiffstore", "Stores the difference of sets.", SetOperation.DIFFERENCE),
-                Command.reading(
-                                "zintercard",
-                                -3,
-                                KeyPositions.counted(1),
-                                "7.0.0",
-                                "Returns the size of the intersection of sets.",
-                                this::countCommon)
-                        .with(Flag.MOVABLEKEYS));
-    }
-
-    private Command combining(String name, String summary, SetOperation operation) {
-        return Command.reading(name, -3, KeyPositions.counted(1), "6.2.0", summary, call -> combine(call, operation))
-                .with(Flag.MOVABLEKEYS);
-    }
-
-    private Command storing(String name, String summary, SetOperation operation) {
-        return Command.readWrite(
-                        name, -4, new KeyPositions(1, 1, 1, 2), "2.0.0", summary, call -> store(call, operation))
-                .with(Flag.DENYOOM, Flag.MOVABLEKEYS);
+    public void register(CommandHandlers handlers) {
+        handlers.add("zunion", call -> combine(call, SetOperation.UNION));
+        handlers.add("zinter", call -> combine(call, SetOperation.INTERSECTION));
+        handlers.add("zdiff", call -> combine(call, SetOperation.DIFFERENCE));
+        handlers.add("zunionstore", call -> store(call, SetOperation.UNION));
+        handlers.add("zinterstore", call -> store(call, SetOperation.INTERSECTION));
+        handlers.add("zdiffstore", call -> store(call, SetOperation.DIFFERENCE));
+        handlers.add("zintercard", this::countCommon);
     }
 
     /** A parsed union, intersection or difference, with its weights and aggregate function. */

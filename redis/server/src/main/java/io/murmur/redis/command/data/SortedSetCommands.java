@@ -1,10 +1,7 @@
 package io.murmur.redis.command.data;
 
-import static io.murmur.redis.command.data.HashCommands.readWrite;
-import static io.murmur.redis.command.data.HashCommands.reading;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.words;
-import static io.murmur.redis.command.data.HashCommands.writing;
 import static io.murmur.redis.command.data.ListCommands.bulk;
 
 import io.murmur.datatypes.collection.BinaryString;
@@ -12,6 +9,7 @@ import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.SortedSetRange.By;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
@@ -19,9 +17,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.List;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
@@ -45,94 +41,35 @@ public final class SortedSetCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                writing("zadd", -4, "1.2.0", "Adds members with scores.", this::add)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                readWrite("zincrby", 4, "1.2.0", "Increments a member's score.", this::increment)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                writing("zrem", -3, "1.2.0", "Removes members.", this::remove).with(Flag.FAST),
-                reading(
-                                "zcard",
-                                2,
-                                "1.2.0",
-                                "Counts the members.",
-                                call -> sets.read(call, set -> Reply.number(set.size())))
-                        .with(Flag.FAST),
-                reading(
-                                "zscore",
-                                3,
-                                "1.2.0",
-                                "Returns the score of a member.",
-                                call -> sets.read(call, set -> score(set, word(call, 2))))
-                        .with(Flag.FAST),
-                reading("zmscore", -3, "6.2.0", "Returns the scores of members.", this::scores)
-                        .with(Flag.FAST),
-                reading("zrank", -3, "2.0.0", "Returns a member's rank.", call -> rank(call, false))
-                        .with(Flag.FAST),
-                reading(
-                                "zrevrank",
-                                -3,
-                                "2.0.0",
-                                "Returns a member's rank in descending order.",
-                                call -> rank(call, true))
-                        .with(Flag.FAST),
-                reading(
-                                "zcount",
-                                4,
-                                "2.0.0",
-                                "Counts members in a score range.",
-                                call -> count(call, scoreRange(call.request())))
-                        .with(Flag.FAST),
-                reading(
-                                "zlexcount",
-                                4,
-                                "2.8.9",
-                                "Counts members in a lexicographic range.",
-                                call -> count(call, lexRange(call.request())))
-                        .with(Flag.FAST),
-                reading(
-                        "zrange",
-                        -4,
-                        "1.2.0",
-                        "Returns a range of members.",
-                        call -> range(call, SortedSetRange.parseZrange(call.request(), 2))),
-                rangeCommand("zrevrange", "1.2.0", By.RANK, true),
-                rangeCommand("zrangebyscore", "1.0.5", By.SCORE, false),
-                rangeCommand("zrevrangebyscore", "2.2.0", By.SCORE, true),
-                rangeCommand("zrangebylex", "2.8.9", By.LEX, false),
-                rangeCommand("zrevrangebylex", "2.8.9", By.LEX, true),
-                Command.readWrite(
-                                "zrangestore", -5, KeyPositions.TWO, "6.2.0", "Stores a range of members.", this::store)
-                        .with(Flag.DENYOOM),
-                writing(
-                        "zremrangebyscore",
-                        4,
-                        "1.2.0",
-                        "Removes members in a score range.",
-                        call -> removeRange(call, scoreRange(call.request()))),
-                writing(
-                        "zremrangebylex",
-                        4,
-                        "2.8.9",
-                        "Removes members in a lexicographic range.",
-                        call -> removeRange(call, lexRange(call.request()))),
-                writing("zremrangebyrank", 4, "2.0.0", "Removes members in a rank range.", this::removeBetween),
-                readWrite("zpopmin", -2, "5.0.0", "Pops the lowest-scoring members.", call -> pop(call, true))
-                        .with(Flag.FAST),
-                readWrite("zpopmax", -2, "5.0.0", "Pops the highest-scoring members.", call -> pop(call, false))
-                        .with(Flag.FAST),
-                reading("zrandmember", -2, "6.2.0", "Returns random members.", this::randomMembers),
-                reading("zscan", -3, "2.8.0", "Iterates over the members.", this::scan));
+    public void register(CommandHandlers handlers) {
+        handlers.add("zadd", this::add);
+        handlers.add("zincrby", this::increment);
+        handlers.add("zrem", this::remove);
+        handlers.add("zcard", call -> sets.read(call, set -> Reply.number(set.size())));
+        handlers.add("zscore", call -> sets.read(call, set -> score(set, word(call, 2))));
+        handlers.add("zmscore", this::scores);
+        handlers.add("zrank", call -> rank(call, false));
+        handlers.add("zrevrank", call -> rank(call, true));
+        handlers.add("zcount", call -> count(call, scoreRange(call.request())));
+        handlers.add("zlexcount", call -> count(call, lexRange(call.request())));
+        handlers.add("zrange", call -> range(call, SortedSetRange.parseZrange(call.request(), 2)));
+        handlers.add("zrevrange", rangeBy(By.RANK, true));
+        handlers.add("zrangebyscore", rangeBy(By.SCORE, false));
+        handlers.add("zrevrangebyscore", rangeBy(By.SCORE, true));
+        handlers.add("zrangebylex", rangeBy(By.LEX, false));
+        handlers.add("zrevrangebylex", rangeBy(By.LEX, true));
+        handlers.add("zrangestore", this::store);
+        handlers.add("zremrangebyscore", call -> removeRange(call, scoreRange(call.request())));
+        handlers.add("zremrangebylex", call -> removeRange(call, lexRange(call.request())));
+        handlers.add("zremrangebyrank", this::removeBetween);
+        handlers.add("zpopmin", call -> pop(call, true));
+        handlers.add("zpopmax", call -> pop(call, false));
+        handlers.add("zrandmember", this::randomMembers);
+        handlers.add("zscan", this::scan);
     }
 
-    private Command rangeCommand(String name, String since, By by, boolean isReversed) {
-        return reading(
-                name,
-                -4,
-                since,
-                "Returns a range of members.",
-                call -> range(call, SortedSetRange.of(call.request(), by, isReversed)));
+    private Command.Handler rangeBy(By by, boolean isReversed) {
+        return call -> range(call, SortedSetRange.of(call.request(), by, isReversed));
     }
 
     private static Reply score(ScoredMembers set, BinaryString member) {

@@ -5,14 +5,12 @@ import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -37,25 +35,9 @@ public final class SortedSetMoves implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        return List.of(
-                moveCommand("zmove", -4, "Moves members to another sorted set by score.", SortedSetMoves::byScore),
-                moveCommand("zmovemember", -6, "Moves members to another sorted set.", SortedSetMoves::byName));
-    }
-
-    private interface SelectionParser {
-        Selection of(CommandRequest request);
-    }
-
-    private Command moveCommand(String name, int arity, String summary, SelectionParser parser) {
-        return Command.readWrite(
-                        name,
-                        arity,
-                        KeyPositions.TWO,
-                        "8.12.0",
-                        summary,
-                        call -> move(call, parser.of(call.request()), Reply.NIL_ARRAY))
-                .with(Flag.DENYOOM);
+    public void register(CommandHandlers handlers) {
+        handlers.add("zmove", call -> move(call, byScore(call.request()), Reply.NIL_ARRAY));
+        handlers.add("zmovemember", call -> move(call, byName(call.request()), Reply.NIL_ARRAY));
     }
 
     private static Selection byScore(CommandRequest request) {

@@ -10,15 +10,14 @@ import io.murmur.datatypes.tree.PageName;
 import io.murmur.model.Cell;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.Command;
-import io.murmur.redis.session.Command.Flag;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.KeyPositions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -60,158 +59,35 @@ public final class StringCommands implements CommandGroup {
     }
 
     @Override
-    public List<Command> commands() {
-        KeyPositions one = KeyPositions.ONE;
-        return List.of(
-                Command.reading("get", 2, one, "1.0.0", "Returns the string value of a key.", this::get)
-                        .with(Flag.FAST),
-                Command.writing("set", -3, one, "1.0.0", "Sets the string value of a key.", this::set)
-                        .with(Flag.DENYOOM),
-                Command.writing("setnx", 3, one, "1.0.0", "Sets a key that does not exist.", this::setIfAbsent)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.writing(
-                                "setex",
-                                4,
-                                one,
-                                "2.0.0",
-                                "Sets a key with a TTL in seconds.",
-                                setWithExpiry(ExpiryOption.EX))
-                        .with(Flag.DENYOOM),
-                Command.writing(
-                                "psetex",
-                                4,
-                                one,
-                                "2.6.0",
-                                "Sets a key with a TTL in milliseconds.",
-                                setWithExpiry(ExpiryOption.PX))
-                        .with(Flag.DENYOOM),
-                Command.readWrite(
-                                "getset",
-                                3,
-                                one,
-                                "1.0.0",
-                                "Sets a key and returns its previous value.",
-                                this::getAndSet)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.readWrite(
-                                "getdel",
-                                2,
-                                one,
-                                "6.2.0",
-                                "Deletes a key and returns its value.",
-                                call -> update(call, StringUpdates.getAndDelete(key(call))))
-                        .with(Flag.FAST),
-                Command.readWrite(
-                                "getex",
-                                -2,
-                                one,
-                                "6.2.0",
-                                "Returns a key's value, and sets its expiry.",
-                                this::getAndExpire)
-                        .with(Flag.FAST),
-                Command.reading("mget", -2, KeyPositions.ALL, "1.0.0", "Returns the values of keys.", this::getAll)
-                        .with(Flag.FAST),
-                Command.writing(
-                                "mset",
-                                -3,
-                                KeyPositions.PAIRS,
-                                "1.0.1",
-                                "Sets multiple keys.",
-                                call -> setAll(call, pairs(call.request()), Reply.OK))
-                        .with(Flag.DENYOOM),
-                Command.writing(
-                                "msetnx",
-                                -3,
-                                KeyPositions.PAIRS,
-                                "1.0.1",
-                                "Sets keys unless one of them exists.",
-                                this::setAllIfAbsent)
-                        .with(Flag.DENYOOM)
-                        .wrappedBy(keyspace::atomically),
-                Command.writing("append", 3, one, "2.0.0", "Appends to a key's value.", this::append)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.reading(
-                                "strlen",
-                                2,
-                                one,
-                                "2.2.0",
-                                "Returns the length of a key's value.",
-                                call -> strings.read(call, string -> Reply.number(string.size())))
-                        .with(Flag.FAST),
-                Command.reading("getrange", 4, one, "2.4.0", "Returns a substring of a key's value.", this::range),
-                Command.reading("substr", 4, one, "1.0.0", "Returns a substring of a key's value.", this::range),
-                Command.writing("setrange", 4, one, "2.2.0", "Overwrites a part of a key's value.", this::setRange)
-                        .with(Flag.DENYOOM),
-                Command.readWrite("incr", 2, one, "1.0.0", "Increments a key's value by one.", by(request -> 1))
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.readWrite("decr", 2, one, "1.0.0", "Decrements a key's value by one.", by(request -> -1))
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.readWrite(
-                                "incrby",
-                                3,
-                                one,
-                                "1.0.0",
-                                "Increments a value by an integer.",
-                                by(StringCommands::parseIncrement))
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.readWrite(
-                                "decrby",
-                                3,
-                                one,
-                                "1.0.0",
-                                "Decrements a value by an integer.",
-                                by(StringCommands::parseDecrement))
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.readWrite(
-                                "incrbyfloat",
-                                3,
-                                one,
-                                "2.6.0",
-                                "Increments a value by a floating-point number.",
-                                this::incrementByFloat)
-                        .with(Flag.DENYOOM, Flag.FAST),
-                Command.reading(
-                        "lcs",
-                        -3,
-                        KeyPositions.TWO,
-                        "7.0.0",
-                        "Returns the longest common subsequence of two keys' values.",
-                        this::commonSubsequence),
-                Command.reading("digest", 2, one, "8.4.0", "Returns the XXH3 digest of a string.", this::digest)
-                        .with(Flag.FAST),
-                Command.readWrite(
-                                "delex",
-                                -2,
-                                one,
-                                "8.4.0",
-                                "Deletes a key if its value meets a condition.",
-                                this::deleteIf)
-                        .with(Flag.FAST),
-                Command.readWrite(
-                                "delifeq",
-                                3,
-                                one,
-                                "9.0.0",
-                                "Deletes a key if it has the given value.",
-                                call -> delete(
-                                        call, Condition.equal(call.request().argument(2))))
-                        .with(Flag.FAST),
-                Command.writing(
-                                "msetex",
-                                -4,
-                                new KeyPositions(0, 0, 2, 1),
-                                "8.4.0",
-                                "Atomically sets multiple keys with one expiry.",
-                                this::setAllWithOptions)
-                        .with(Flag.DENYOOM, Flag.MOVABLEKEYS),
-                Command.readWrite(
-                                "increx",
-                                -2,
-                                one,
-                                "8.8.0",
-                                "Increments a value within bounds and sets its expiry.",
-                                this::incrementWithinBounds)
-                        .with(Flag.DENYOOM, Flag.FAST));
+    public void register(CommandHandlers handlers) {
+        handlers.add("get", this::get);
+        handlers.add("set", this::set);
+        handlers.add("setnx", this::setIfAbsent);
+        handlers.add("setex", setWithExpiry(ExpiryOption.EX));
+        handlers.add("psetex", setWithExpiry(ExpiryOption.PX));
+        handlers.add("getset", this::getAndSet);
+        handlers.add("getdel", call -> update(call, StringUpdates.getAndDelete(key(call))));
+        handlers.add("getex", this::getAndExpire);
+        handlers.add("mget", this::getAll);
+        handlers.add("mset", call -> setAll(call, pairs(call.request()), Reply.OK));
+        handlers.add("msetnx", this::setAllIfAbsent, keyspace::atomically);
+        handlers.add("append", this::append);
+        handlers.add("strlen", call -> strings.read(call, string -> Reply.number(string.size())));
+        handlers.add("getrange", this::range);
+        handlers.add("substr", this::range);
+        handlers.add("setrange", this::setRange);
+        handlers.add("incr", by(request -> 1));
+        handlers.add("decr", by(request -> -1));
+        handlers.add("incrby", by(StringCommands::parseIncrement));
+        handlers.add("decrby", by(StringCommands::parseDecrement));
+        handlers.add("incrbyfloat", this::incrementByFloat);
+        handlers.add("lcs", this::commonSubsequence);
+        handlers.add("digest", this::digest);
+        handlers.add("delex", this::deleteIf);
+        handlers.add(
+                "delifeq", call -> delete(call, Condition.equal(call.request().argument(2))));
+        handlers.add("msetex", this::setAllWithOptions);
+        handlers.add("increx", this::incrementWithinBounds);
     }
 
     private void update(CommandCall call, UpdateFunction<Reply> change) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.redis.backend.RedisTopology;
+import io.murmur.redis.command.CommandGroups;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
@@ -37,13 +38,10 @@ class ClusterNodesTest {
         ClusterCommands commands = new ClusterCommands(
                 () -> CompletableFuture.completedFuture(topology),
                 (cache, slot, each) -> CompletableFuture.completedFuture(true));
-        Command command = commands.commands().get(0).subcommands().stream()
-                .filter(each -> each.name().equals("cluster|nodes"))
-                .findAny()
-                .orElseThrow();
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         CommandRequest request = new CommandRequest(
                 new byte[][] {"CLUSTER".getBytes(StandardCharsets.UTF_8), "NODES".getBytes(StandardCharsets.UTF_8)});
+        Command command = CommandGroups.resolve(commands, request);
         ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection());
         loop.execute(
                 () -> command.handler().run(new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply::complete)));

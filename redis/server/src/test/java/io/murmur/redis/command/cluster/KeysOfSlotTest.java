@@ -3,6 +3,7 @@ package io.murmur.redis.command.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.CacheSettings;
+import io.murmur.redis.command.CommandGroups;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
@@ -45,10 +46,7 @@ class KeysOfSlotTest {
         CommandRequest request = new CommandRequest(Arrays.stream(words)
                 .map(word -> word.getBytes(StandardCharsets.UTF_8))
                 .toArray(byte[][]::new));
-        Command command = commands.commands().get(0).subcommands().stream()
-                .filter(one -> one.name().equals(words[0] + "|" + words[1]))
-                .findFirst()
-                .orElseThrow();
+        Command command = CommandGroups.resolve(commands, request);
         ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection());
         command.handler().run(new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply::complete));
         return reply.get();

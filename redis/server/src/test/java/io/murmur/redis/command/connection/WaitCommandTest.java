@@ -6,6 +6,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.redis.command.CommandGroups;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
@@ -63,7 +64,7 @@ class WaitCommandTest {
                 .map(word -> word.getBytes(StandardCharsets.UTF_8))
                 .toArray(byte[][]::new));
         CommandCall call = new CommandCall(request, session, Levels.CACHE_DEFAULTS, reply::complete);
-        Command command = commands.commands().get(request.is(0, "WAIT") ? 0 : 1);
+        Command command = CommandGroups.resolve(commands, request);
         loop.execute(() -> call.runStep(() -> command.handler().run(call)));
         return reply;
     }

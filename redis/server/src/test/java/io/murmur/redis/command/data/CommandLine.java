@@ -3,15 +3,14 @@ package io.murmur.redis.command.data;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ImmutableListMultimap;
 import com.google.common.primitives.Bytes;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.ring.Caches;
-import io.murmur.redis.command.CommandFamily;
-import io.murmur.redis.command.CommandGroup;
+import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.Commands;
+import io.murmur.redis.command.admin.HelpCommands;
 import io.murmur.redis.command.connection.TransactionCommands;
 import io.murmur.redis.command.stream.StreamCommands;
 import io.murmur.redis.keyspace.CallKeyspace;
@@ -87,12 +86,14 @@ public final class CommandLine {
                 },
                 (selected, key) -> selected);
         Keyspace keys = new CallKeyspace(keyspace, databases);
-        commands = new Commands(ImmutableListMultimap.<CommandFamily, CommandGroup>builder()
-                .put(CommandFamily.TRANSACTION, new TransactionCommands(keys))
-                .put(CommandFamily.SCRIPT, ScriptCommands.withoutLibraryCache(keys))
-                .putAll(DataCommands.of(keys, databases, maxBytes, waiters, key -> -1, new Random(3)))
-                .put(CommandFamily.STREAM, new StreamCommands(keys, waiters, MAX_BYTES))
-                .build());
+        CommandHandlers handlers = new CommandHandlers();
+        handlers.addAll(List.of(
+                new TransactionCommands(keys),
+                ScriptCommands.withoutLibraryCache(keys),
+                new StreamCommands(keys, waiters, MAX_BYTES),
+                new HelpCommands()));
+        handlers.addAll(DataCommands.of(keys, databases, maxBytes, waiters, key -> -1, new Random(3)));
+        commands = new Commands(handlers.commands());
         DefaultEventLoop loop = new DefaultEventLoop(new DefaultThreadFactory("command-line", true));
         session = new ClientSession(1, loop, cache, new StubConnection() {
             @Override

@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.ImmutableListMultimap;
 import io.murmur.datatypes.geo.GeoPoint;
-import io.murmur.redis.command.CommandFamily;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.session.CommandTable;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -45,7 +44,7 @@ final class GeoCommandsTest {
 
     @Test
     void memberNamedStoreIsNotTakenForOption() {
-        Commands commands = new Commands(ImmutableListMultimap.of(CommandFamily.GEO, new GeoCommands(line.keyspace)));
+        Commands commands = new Commands(CommandTable.rows());
         CommandRequest search = CommandRequest.of("GEORADIUSBYMEMBER", "g", "store", "1", "m");
         assertEquals(1, commands.of(search).keys().of(search).size());
         CommandRequest store = CommandRequest.of("GEORADIUS", "g", "1", "1", "1", "m", "STORE", "a", "STOREDIST", "b");

@@ -6,7 +6,7 @@ import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.redis.command.data.CommandLine;
 import io.murmur.redis.command.data.Transcript;
 import io.murmur.redis.resp.CommandRequest;
-import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.CommandTable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -231,6 +231,7 @@ class StreamCommandsTest {
     void findsKeysAfterGroupNamedStreams() {
         CommandRequest request =
                 CommandRequest.of("XREADGROUP", "GROUP", "streams", "streams", "STREAMS", "a", "b", ">", ">");
-        assertThat(KeyPositions.STREAMS.of(request)).containsExactly(new byte[] {'a'}, new byte[] {'b'});
+        assertThat(CommandTable.get("xreadgroup").keys().of(request))
+                .containsExactly(new byte[] {'a'}, new byte[] {'b'});
     }
 }

@@ -1,0 +1,40 @@
+package io.murmur.redis.session;
+
+import io.murmur.datatypes.collection.FieldChange;
+import io.murmur.model.KeyEvent;
+import java.util.Set;
+
+/**
+ * The subject of a keyspace notification.
+ *
+ * @param kind the class of events that must be enabled
+ */
+public record KeyspaceEvent(KeyEvent kind, String name) {
+
+    private static final Set<String> REPLACING_EVENTS = Set.of("set", "copy_to", "restore", "rename_to");
+
+    /**
+     * Returns whether the event affects elements of a collection. It is then published even if the collection
+     * becomes empty.
+     */
+    public boolean affectsElements() {
+        return kind != KeyEvent.GENERIC && kind != KeyEvent.STRING && !name.endsWith("store");
+    }
+
+    /** Returns whether the event replaces the whole value. */
+    public boolean replacesValue() {
+        return name.endsWith("store") || REPLACING_EVENTS.contains(name);
+    }
+
+    /** Returns the event name for a change to a hash field or set member. */
+    public String fieldEventName(FieldChange.Kind part) {
+        boolean isHash = kind == KeyEvent.HASH;
+        return switch (part) {
+            case WRITTEN -> name.startsWith("hincrby") ? name : isHash ? "hset" : "sadd";
+            case REMOVED -> name.equals("spop") ? name : isHash ? "hdel" : "srem";
+            case EXPIRY_SET -> isHash ? "hexpire" : "sexpire";
+            case PERSISTED -> isHash ? "hpersist" : "spersist";
+            case EXPIRED -> isHash ? "hexpired" : "sexpired";
+        };
+    }
+}
