@@ -57,6 +57,7 @@ class KeyEventsTest {
             getset {t}e w                         | set {t}e
             getex {t}e persist                    |
             getex {t}e ex 50                      | expire {t}e
+            getex {t}e persist                    | persist {t}e
             getdel {t}e                           | del {t}e
             expire {t}f 100                       | expire {t}f
             persist {t}f                          | persist {t}f
@@ -221,6 +222,13 @@ class KeyEventsTest {
     @Test
     void publishesEventsForNewerCommands() throws Exception {
         assertEvents(NEWER_REDIS_EVENTS, "EAnoc");
+    }
+
+    @Test
+    void publishesEventForRestoreAsking() throws Exception {
+        writer.run("SET source 1");
+        assertEvents(
+                "eval redis.call('restore-asking',KEYS[2],0,redis.call('dump',KEYS[1])) 2 source k | restore k", "Eg");
     }
 
     private void assertEvents(String commands, String eventFlags) throws IOException {

@@ -208,6 +208,43 @@ class RespAdminCommandsTest {
         }
     }
 
+    @Test
+    void commandDescriptionsMatchRedis() throws IOException {
+        try (RespClient node = node();
+                RespClient reference = redis.client()) {
+            for (String name : List.of(
+                    "acl|dryrun",
+                    "blmove",
+                    "brpoplpush",
+                    "cluster|reset",
+                    "dbsize",
+                    "debug",
+                    "flushall",
+                    "function|load",
+                    "object|freq",
+                    "restore-asking",
+                    "role",
+                    "zdiffstore",
+                    "zunion")) {
+                assertThat(description(node, name))
+                        .as(name)
+                        .hasSizeGreaterThan(1)
+                        .isEqualTo(description(reference, name));
+            }
+        }
+    }
+
+    /** Returns a command's key range, version and group, and two of its flags. */
+    private static List<String> description(RespClient server, String name) throws IOException {
+        String replies = server.run("COMMAND INFO " + name) + server.run("COMMAND DOCS " + name);
+        // Redis allows blocking commands in scripts only since 7.2.
+        return Pattern.compile("denyoom|noscript(?!, blocking)|(, -?\\d+){3}|\"since\", \\S+ \"group\", \"[\\w-]+")
+                .matcher(replies)
+                .results()
+                .map(found -> found.group())
+                .toList();
+    }
+
     private static Set<String> names(String reply) {
         return new TreeSet<>(Pattern.compile("\"([^\"]+)\"")
                 .matcher(reply)

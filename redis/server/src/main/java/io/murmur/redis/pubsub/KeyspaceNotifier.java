@@ -133,6 +133,8 @@ public final class KeyspaceNotifier {
     private static @Nullable KeyspaceEvent event(CommandRequest request, byte[] key, KeyChange change) {
         boolean isFirst = Arrays.equals(request.argument(1), key);
         return switch (request.name()) {
+            case "getex" ->
+                new KeyspaceEvent(KeyEvent.GENERIC, request.is(request.size() - 1, "persist") ? "persist" : "expire");
             case "move" -> new KeyspaceEvent(KeyEvent.GENERIC, change.exists() ? "move_to" : "move_from");
             case "lmove", "blmove", "lmovem", "blmovem" ->
                 isFirst

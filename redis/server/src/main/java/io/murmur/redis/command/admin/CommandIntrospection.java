@@ -82,7 +82,7 @@ public final class CommandIntrospection implements CommandGroup {
                         .toList()),
                 Reply.number(keys.first()),
                 Reply.number(keys.last()),
-                Reply.number(keys.step()),
+                Reply.number(keys.first() == 0 ? 0 : keys.step()),
                 new Reply.Distinct(CommandCategories.of(command).stream()
                         .map(Reply.Simple::new)
                         .toList()),
