@@ -33,6 +33,7 @@
 
   <modules>
     <module>core/model</module>
+    <module>core/codegen</module>
     <module>core/protocol</module>
     <module>core/cluster</module>
     <module>core/transport</module>

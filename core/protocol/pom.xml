@@ -36,5 +36,30 @@
       <artifactId>murmur-fixtures</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Makes Maven build the annotation processor first. -->
+    <dependency>
+      <groupId>io.murmur</groupId>
+      <artifactId>murmur-codegen</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths combine.children="append">
+            <path>
+              <groupId>io.murmur</groupId>
+              <artifactId>murmur-codegen</artifactId>
+              <version>${project.version}</version>
+            </path>
+          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -7,5 +7,6 @@ module io.murmur.protocol {
     exports io.murmur.protocol.feed;
     exports io.murmur.protocol.lock;
     exports io.murmur.protocol.pubsub;
+    exports io.murmur.protocol.schema;
     exports io.murmur.protocol.wire;
 }

@@ -109,13 +109,8 @@ final class ShardRouter {
                 throw new IllegalStateException("request needs a view coordinator: " + view);
             case ClientRequest.GetRing getRing ->
                 toShard(shards.get(0), getRing, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.GetAll all ->
-                split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
-            case ClientRequest.DeleteAll all ->
-                split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
             case ClientRequest.BulkPut all -> bulkPut(all, sinceNanos, requester, callerLoop, reply);
-            case ClientRequest.PutAll all ->
-                split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+            case ClientRequest.Batch all -> split(all, sinceNanos, requester, callerLoop, reply);
         }
     }
 
@@ -203,7 +198,7 @@ final class ShardRouter {
                 return;
             }
         }
-        split(all, all.keys(), sinceNanos, requester, callerLoop, reply, all::subset);
+        split(all, sinceNanos, requester, callerLoop, reply);
     }
 
     private static boolean isValidRoot(ClientRequest.BulkEntry entry) {
@@ -355,23 +350,18 @@ final class ShardRouter {
         }
     }
 
-    private interface SubrequestFactory {
-        ClientRequest of(List<Integer> positions);
-    }
-
     /** Splits a multi-key request by shard, and merges the results in the original key order. */
     private void split(
-            ClientRequest whole,
-            List<Key> keys,
+            ClientRequest.Batch whole,
             long sinceNanos,
             Requester requester,
             Executor callerLoop,
-            Consumer<ClientReply> reply,
-            SubrequestFactory part) {
+            Consumer<ClientReply> reply) {
         if (shards.size() == 1) {
             toShard(shards.get(0), whole, sinceNanos, requester, callerLoop, reply);
             return;
         }
+        List<Key> keys = whole.keys();
         List<List<Integer>> byShard = new ArrayList<>();
         shards.forEach(shard -> byShard.add(new ArrayList<>()));
         for (int position = 0; position < keys.size(); position++) {
@@ -389,7 +379,7 @@ final class ShardRouter {
             if (!positions.isEmpty() || (keys.isEmpty() && index == 0)) {
                 toShard(
                         shards.get(index),
-                        part.of(positions),
+                        whole.subset(positions),
                         sinceNanos,
                         requester,
                         callerLoop,

@@ -61,16 +61,9 @@ record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) imple
             case ClientRequest.OneKey one -> sketch.onAccess(one.key(), one.isWrite(), nowNanos);
             case ClientRequest.GetAll all -> countAll(all.keys(), false, nowNanos);
             case ClientRequest.DeleteAll all -> countAll(all.keys(), true, nowNanos);
-            case ClientRequest.PutAll all -> {
-                for (ClientRequest.PutEntry entry : all.entries()) {
-                    sketch.onAccess(entry.key(), true, nowNanos);
-                }
-            }
-            case ClientRequest.BulkPut all -> {
-                for (ClientRequest.BulkEntry entry : all.entries()) {
-                    sketch.onAccess(entry.key(), true, nowNanos);
-                }
-            }
+            case ClientRequest.PutAll all ->
+                all.entries().forEach(entry -> sketch.onAccess(entry.key(), true, nowNanos));
+            case ClientRequest.BulkPut all -> countAll(all.keys(), true, nowNanos);
             case ClientRequest.Transfer transfer ->
                 sketch.onAccess(transfer.key(), transfer.step().isUpload(), nowNanos);
             // A transaction sends each operation up to twice. A read counts when it runs, and a write in the commit.
@@ -86,7 +79,10 @@ record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) imple
                     }
                 }
             }
-            default -> {}
+            // A tag's record is not an application's key.
+            case ClientRequest.AcquireTag ignored -> {}
+            case ClientRequest.CacheWide ignored -> {}
+            case ClientRequest.NodeWide ignored -> {}
         }
     }
 
@@ -99,13 +95,13 @@ record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) imple
     /** Counts the key of a view's operation, and the further keys that its elements name. */
     private void countKeys(ClientRequest.View view, long nowNanos) {
         Opcode type = view.operation().type();
-        List<ViewElement> elements = view.operation().elements();
+
         if (type != Opcode.SET_COMBINE) {
             sketch.onAccess(view.key(), view.isWrite(), nowNanos);
         }
         boolean isMove = type == Opcode.QUEUE_DEAD_LETTER;
-        int furtherKeys = type.isCombination() ? elements.size() : Math.min(isMove ? 1 : 0, elements.size());
-        for (int index = 0; index < furtherKeys; index++) {
+        List<ViewElement> elements = view.operation().otherKeys();
+        for (int index = 0; index < elements.size(); index++) {
             long weight = sketch.sampleAccess(nowNanos);
             if (weight > 0) {
                 sketch.addSample(view.key().cache(), elements.get(index).name(), isMove, weight, nowNanos);

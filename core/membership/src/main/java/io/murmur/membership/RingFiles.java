@@ -1,7 +1,7 @@
 package io.murmur.membership;
 
 import io.murmur.cluster.message.Ballot;
-import io.murmur.cluster.wire.RingMessageCodec;
+import io.murmur.cluster.wire.PeerFormat;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.VersionRange;
@@ -81,12 +81,12 @@ final class RingFiles {
     static byte[] vote(Vote vote) {
         WireWriter out = newWriter();
         out.writeVarint(vote.epoch());
-        RingMessageCodec.writeBallot(out, vote.promised());
+        PeerFormat.writeBallot(out, vote.promised());
         Ballot acceptedIn = vote.acceptedIn();
         Ring accepted = vote.accepted();
         out.writeByte(accepted == null ? 0 : 1);
         if (accepted != null && acceptedIn != null) {
-            RingMessageCodec.writeBallot(out, acceptedIn);
+            PeerFormat.writeBallot(out, acceptedIn);
             RingCodec.writeRing(out, accepted);
         }
         return out.toByteArray();
@@ -102,12 +102,12 @@ final class RingFiles {
                 in.skipRemaining();
                 return none;
             }
-            Ballot promised = RingMessageCodec.readBallot(in);
+            Ballot promised = PeerFormat.readBallot(in);
             boolean hasAccepted = in.readBoolean();
             return new Vote(
                     epoch,
                     promised,
-                    hasAccepted ? RingMessageCodec.readBallot(in) : null,
+                    hasAccepted ? PeerFormat.readBallot(in) : null,
                     hasAccepted ? readRing(in, supported) : null);
         });
         return vote == null ? none : vote;

@@ -1,6 +1,8 @@
 package io.murmur.protocol;
 
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Fixed;
 
 /**
  * A linearizable read-modify-write operation on one key. Values are compared by kind and bytes. TTLs have the same
@@ -29,21 +31,29 @@ public sealed interface AtomicOperation {
      * @param waitMillis if positive, a rejected claim is queued, and the reply is delayed for this long or until a
      *     retry can succeed. If 0, a rejected claim leaves the queue
      */
-    record AcquireLease(long claim, int permits, int limit, int leaseMillis, int waitMillis)
-            implements PermitOperation {}
+    @Wire(13)
+    record AcquireLease(
+            @Fixed long claim,
+            @Fixed int permits,
+            @Fixed int limit,
+            @Fixed int leaseMillis,
+            @Fixed int waitMillis) implements PermitOperation {}
 
     /** Restarts a claim's lease, if the claim still holds its permits. */
-    record RenewLease(long claim) implements PermitOperation {}
+    @Wire(14)
+    record RenewLease(@Fixed long claim) implements PermitOperation {}
 
     /** Returns all but one of a claim's permits, which turns a write lock into a read lock. Idempotent. */
-    record DowngradeLease(long claim) implements PermitOperation {}
+    @Wire(17)
+    record DowngradeLease(@Fixed long claim) implements PermitOperation {}
 
     /**
      * Returns a claim's permits, or removes the claim from the queue. Idempotent.
      *
      * @param isAcquireInFlight whether an {@link AcquireLease} of this claim may still arrive, and must be rejected
      */
-    record ReleaseLease(long claim, boolean isAcquireInFlight) implements PermitOperation {}
+    @Wire(15)
+    record ReleaseLease(@Fixed long claim, boolean isAcquireInFlight) implements PermitOperation {}
 
     /** An operation on a rate limiter. */
     sealed interface LimiterOperation extends PermitOperation {}
@@ -53,43 +63,55 @@ public sealed interface AtomicOperation {
      * if that is at most {@code maxWaitNanos}. Unless its rate is pinned, the bucket holds {@code limit} permits from
      * now on, and refills in {@code periodNanos}.
      */
-    record TakePermits(int permits, int limit, long periodNanos, long maxWaitNanos) implements LimiterOperation {}
+    @Wire(16)
+    record TakePermits(@Fixed int permits, @Fixed int limit, long periodNanos, long maxWaitNanos)
+            implements LimiterOperation {}
 
     /**
      * Changes the size of a token bucket and the time in which it refills, without adding permits.
      *
      * @param isPinned whether this rate overrides the rates in later {@link TakePermits} requests
      */
-    record SetRate(int limit, long periodNanos, boolean isPinned) implements LimiterOperation {}
+    @Wire(18)
+    record SetRate(@Fixed int limit, long periodNanos, boolean isPinned) implements LimiterOperation {}
 
     /** Returns the pinned rate of a token bucket. Rejected if the rate is not pinned. */
+    @Wire(19)
     record GetRate() implements LimiterOperation {}
 
     /** Stores the value if the key is absent. Otherwise returns the current value. */
+    @Wire(1)
     record PutIfAbsent(TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Stores the value if the key has a value that is not a placeholder. Does not return the previous value. */
+    @Wire(2)
     record Replace(TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Stores the value if the current value equals {@code expected}. Otherwise returns the current value. */
+    @Wire(3)
     record CompareAndSet(TypedValue expected, TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Deletes the key if its value equals {@code expected}. Otherwise returns the current value. */
+    @Wire(4)
     record CompareAndRemove(TypedValue expected) implements AtomicOperation {}
 
     /** Stores the value and returns the previous one. */
+    @Wire(5)
     record GetAndPut(TypedValue value, long timeToLiveMillis) implements AtomicOperation {}
 
     /** Deletes the key and returns its previous value. */
+    @Wire(6)
     record GetAndRemove() implements AtomicOperation {}
 
     /** Sets the TTL if the key has a value that is not a placeholder. */
+    @Wire(8)
     record Expire(long timeToLiveMillis) implements AtomicOperation {}
 
     /**
      * Sets the TTL like {@link Expire}, and returns the value. Replicas do not record large results, so the retry of an
      * applied operation may succeed without a value. The client then sends a new operation.
      */
+    @Wire(9)
     record GetAndTouch(long timeToLiveMillis) implements AtomicOperation {}
 
     /**
@@ -99,5 +121,6 @@ public sealed interface AtomicOperation {
      *
      * @param timeToLiveMillis the TTL of a new counter; an existing counter keeps its expiry time
      */
-    record Increment(long delta, long timeToLiveMillis) implements AtomicOperation {}
+    @Wire(7)
+    record Increment(@Fixed long delta, long timeToLiveMillis) implements AtomicOperation {}
 }

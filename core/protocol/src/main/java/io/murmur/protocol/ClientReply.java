@@ -1,5 +1,8 @@
 package io.murmur.protocol;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_ELEMENTS;
+import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
+
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -9,6 +12,11 @@ import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.pubsub.Delivery;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A coordinator's reply to a client. */
 public sealed interface ClientReply extends Message.Reply {
+    /** Maximum number of caches in one reply, well above the number that a cluster can have. */
+    int MAX_CACHES = 1 << 16;
 
     /** The result of a request, or of one key in a batch. */
     sealed interface Result
@@ -42,6 +52,7 @@ public sealed interface ClientReply extends Message.Reply {
      *
      * @param trace the request's trace, or null if none was requested or no replica was contacted
      */
+    @Wire(20)
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
 
         @Override
@@ -56,7 +67,11 @@ public sealed interface ClientReply extends Message.Reply {
     }
 
     /** The results of a GetAll, PutAll, BulkPut or DeleteAll, in the order of its keys. */
-    record Many(long id, long epoch, List<Result> results) implements ClientReply {
+    @Wire(21)
+    record Many(
+            long id,
+            long epoch,
+            @Size(ClientRequest.MAX_BATCH) List<Result> results) implements ClientReply {
         @Override
         public int sinceVersion() {
             return results.stream().anyMatch(ClientReply::isSuperseded) ? ClusterVersion.V6 : ClusterVersion.V5;
@@ -69,6 +84,7 @@ public sealed interface ClientReply extends Message.Reply {
      * @param wallMillis the cluster time in milliseconds since the Unix epoch, from which clients generate versions
      * @param leadMillis how far {@code wallMillis}, versions and expiry times are ahead of the real time; usually 0
      */
+    @Wire(22)
     record RingReply(long id, long epoch, Ring ring, long wallMillis, long leadMillis) implements ClientReply {
         @Override
         public int sinceVersion() {
@@ -77,7 +93,9 @@ public sealed interface ClientReply extends Message.Reply {
     }
 
     /** Lists the settings of all open caches in the node's ring. */
-    record CachesReply(long id, long epoch, List<CacheSettings> caches) implements ClientReply {}
+    @Wire(24)
+    record CachesReply(
+            long id, long epoch, @Size(MAX_CACHES) List<CacheSettings> caches) implements ClientReply {}
 
     /**
      * The result of a successful read.
@@ -88,6 +106,7 @@ public sealed interface ClientReply extends Message.Reply {
      * @param responses the number of replicas that returned this cell or were repaired with it
      * @param tags the value's tags; empty if there is no value
      */
+    @Wire(0)
     record Value(Cell.@Nullable Live cell, @Nullable Version seen, int responses, List<TagGeneration> tags)
             implements Result {
 
@@ -107,7 +126,13 @@ public sealed interface ClientReply extends Message.Reply {
      * @param hintedAcks how many acknowledgements were hints on fallback nodes, which reads do not see. It is 0 unless
      *     the write used a sloppy quorum or {@link io.murmur.model.Consistency#ANY}.
      */
-    record Written(Version version, int acknowledged, int required, int hintedAcks) implements Result {}
+    @Wire(1)
+    record Written(
+            Version version,
+            @Max(MAX_MEMBERS) int acknowledged,
+            @Max(MAX_MEMBERS) int required,
+            @Max(MAX_MEMBERS) int hintedAcks)
+            implements Result {}
 
     /**
      * The result of a completed atomic operation, whether or not it changed the key.
@@ -116,13 +141,15 @@ public sealed interface ClientReply extends Message.Reply {
      * @param value the value that the {@link AtomicOperation} returns, or null
      * @param version the version of the cell written or read, or null if the key was and remains absent
      */
+    @Wire(3)
     record Changed(
             boolean applied,
             @Nullable TypedValue value,
             @Nullable Version version) implements Result {}
 
     /** The result of a {@link ViewOperation}, whose type defines the meaning of the number and the elements. */
-    record Elements(long number, List<ViewElement> elements, KeyEffect effect) implements Result {
+    @Wire(9)
+    record Elements(long number, @Size(MAX_ELEMENTS) List<ViewElement> elements, KeyEffect effect) implements Result {
         /** The effect on the key. The position of a constant is its wire code. */
         public enum KeyEffect {
             NONE,
@@ -156,7 +183,8 @@ public sealed interface ClientReply extends Message.Reply {
      *
      * @param effects the effect of each step, for keyspace notifications; empty if this attempt has changed nothing
      */
-    record Committed(List<Elements.KeyEffect> effects) implements Result {}
+    @Wire(10)
+    record Committed(@Size(ClientRequest.Commit.MAX_STEPS) List<Elements.KeyEffect> effects) implements Result {}
 
     /**
      * The result of a {@link ClientRequest.Commit} that has changed nothing, and never will. The client must run its
@@ -164,7 +192,8 @@ public sealed interface ClientReply extends Message.Reply {
      *
      * @param step the index of a step that had an unexpected result
      */
-    record Conflict(int step) implements Result {}
+    @Wire(11)
+    record Conflict(@Max(ClientRequest.Commit.MAX_STEPS) int step) implements Result {}
 
     /**
      * One page of a key listing.
@@ -173,7 +202,11 @@ public sealed interface ClientReply extends Message.Reply {
      * @param nextSlot the slot at which to continue, or {@link #NO_SLOT} on the last page
      * @param after the key after which to continue, or null to start at the first key
      */
-    record Keys(List<Key> live, int nextSlot, @Nullable Key after) implements Result {
+    @Wire(4)
+    record Keys(
+            @Size(ClientRequest.MAX_LISTED_KEYS) List<Key> live,
+            @As("next slot") int nextSlot,
+            @Nullable Key after) implements Result {
 
         /** The {@link #nextSlot} of the last page. */
         public static final int NO_SLOT = -1;
@@ -195,13 +228,14 @@ public sealed interface ClientReply extends Message.Reply {
      * @param values for each key, the result of a QUORUM read made after the request arrived, or empty if the consumer
      *     must read it
      */
+    @Wire(5)
     record ChangedKeys(
-            long journal,
+            @Fixed long journal,
             long number,
             long watermarkMillis,
             boolean isContiguous,
-            List<Key> keys,
-            List<Optional<Value>> values)
+            @Size(ClientRequest.MAX_BATCH) List<Key> keys,
+            @As("value of each key") List<Optional<Value>> values)
             implements Result {
 
         /** Creates a result without values, so the consumer must read every key. */
@@ -228,8 +262,9 @@ public sealed interface ClientReply extends Message.Reply {
      * @param versions at most {@link ClientRequest#MAX_BATCH} keys, each with a version that some replica has stored;
      *     includes the keys of tag records and {@link io.murmur.model.RangeTombstone} keys
      */
+    @Wire(8)
     record Invalidations(
-            long log,
+            @Fixed long log,
             long position,
             boolean isContiguous,
             long nextPoll,
@@ -250,6 +285,7 @@ public sealed interface ClientReply extends Message.Reply {
      *
      * @param isAccepted false if nothing was published, because earlier messages still wait for a slow node
      */
+    @Wire(12)
     record Published(boolean isAccepted, boolean isCutOff) implements PubSubResult {}
 
     /**
@@ -259,8 +295,12 @@ public sealed interface ClientReply extends Message.Reply {
      * @param position the position for the next {@link ClientRequest.GetMessages}; 0 in reply to other requests
      * @param deliveries in reply to {@link ClientRequest.Subscribe}, empty or one gap for the {@link #denied} ones
      */
-    record Deliveries(long session, long position, List<Delivery> deliveries, boolean isCutOff)
-            implements PubSubResult {
+    @Wire(13)
+    record Deliveries(
+            @Fixed long session,
+            long position,
+            @Size(MAX_ELEMENTS) List<Delivery> deliveries,
+            boolean isCutOff) implements PubSubResult {
 
         public static final long NO_SESSION = 0;
 
@@ -276,6 +316,7 @@ public sealed interface ClientReply extends Message.Reply {
     }
 
     /** The result of a failed request. */
+    @Wire(2)
     record Failed(Failure failure) implements Result {
 
         /**

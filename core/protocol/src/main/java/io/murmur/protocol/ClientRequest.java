@@ -1,15 +1,24 @@
 package io.murmur.protocol;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_NAME_BYTES;
+
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.pubsub.TopicMessage;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +46,26 @@ public sealed interface ClientRequest extends Message.Request {
      */
     int PREFIX_RANGES = 16;
 
+    /** Returns the name for logs, such as {@code get-all}. An update or a view is named after its operation. */
+    default String name() {
+        return hyphenated(getClass());
+    }
+
+    private static String hyphenated(Class<?> type) {
+        StringBuilder name = new StringBuilder();
+        type.getSimpleName()
+                .chars()
+                .forEach(letter -> name.append(Character.isUpperCase(letter) ? "-" : "")
+                        .append((char) Character.toLowerCase(letter)));
+        return name.substring(1);
+    }
+
+    /** Returns the cache that this request names, or else that of its first key, or else an empty string. */
+    String cache();
+
+    /** Returns the keys that this request addresses, in order, without {@link ViewOperation#otherKeys}. */
+    List<Key> keys();
+
     /** Returns the requested consistency level, or null for the default or if the request has none. */
     default @Nullable Consistency level() {
         return null;
@@ -52,9 +81,68 @@ public sealed interface ClientRequest extends Message.Request {
         return IdempotencyKey.sinceVersion(origin());
     }
 
-    /** A read or a write of one key. It can be sent alone, or as a {@link Step} of a transaction. */
-    sealed interface OneKey extends ClientRequest {
+    /** A request that addresses exactly one key. */
+    sealed interface Keyed extends ClientRequest {
         Key key();
+
+        @Override
+        default String cache() {
+            return key().cache();
+        }
+
+        @Override
+        default List<Key> keys() {
+            return List.of(key());
+        }
+    }
+
+    /** A request that addresses any number of keys, which may belong to different caches. */
+    sealed interface MultiKey extends ClientRequest {
+        @Override
+        default String cache() {
+            List<Key> keys = keys();
+            return keys.isEmpty() ? "" : keys.get(0).cache();
+        }
+
+        @Override
+        default List<Key> orderingKeys() {
+            return keys();
+        }
+    }
+
+    /** A request whose keys succeed or fail independently. A {@link ClientReply.Many} has their results. */
+    sealed interface Batch extends MultiKey {
+        /** Returns a copy that contains only the keys at the given indexes. */
+        Batch subset(List<Integer> indexes);
+    }
+
+    /** A request that addresses a cache as a whole. */
+    sealed interface CacheWide extends ClientRequest {
+        @Override
+        default List<Key> keys() {
+            return List.of();
+        }
+    }
+
+    /** A request that addresses neither a cache nor a key. */
+    sealed interface NodeWide extends ClientRequest {
+        @Override
+        default String cache() {
+            return "";
+        }
+
+        @Override
+        default List<Key> keys() {
+            return List.of();
+        }
+    }
+
+    /** A read or a write of one key. It can be sent alone, or as a {@link Step} of a transaction. */
+    sealed interface OneKey extends Keyed {
+        @Override
+        default List<Key> orderingKeys() {
+            return keys();
+        }
 
         /** Returns whether this request may change its key. */
         default boolean isWrite() {
@@ -67,6 +155,7 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param traced whether the reply should include a {@link Trace}
      */
+    @Wire(10)
     record Get(
             long id,
             long epoch,
@@ -78,11 +167,6 @@ public sealed interface ClientRequest extends Message.Request {
         /** Creates an untraced read. */
         public Get(long id, long epoch, long deadlineNanos, Key key, @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, key, level, false);
-        }
-
-        @Override
-        public List<Key> orderingKeys() {
-            return List.of(key);
         }
     }
 
@@ -96,6 +180,7 @@ public sealed interface ClientRequest extends Message.Request {
      *     the version
      * @param tags the entry's tags, each with the result of an {@link AcquireTag}
      */
+    @Wire(11)
     record Put(
             long id,
             long epoch,
@@ -136,14 +221,10 @@ public sealed interface ClientRequest extends Message.Request {
                 @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, false, false, null);
         }
-
-        @Override
-        public List<Key> orderingKeys() {
-            return List.of(key);
-        }
     }
 
     /** Deletes one key. See {@link Put} for the parameters. */
+    @Wire(12)
     record Delete(
             long id,
             long epoch,
@@ -159,11 +240,6 @@ public sealed interface ClientRequest extends Message.Request {
         public Delete(long id, long epoch, long deadlineNanos, Key key, @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, key, level, false, false, null);
         }
-
-        @Override
-        public List<Key> orderingKeys() {
-            return List.of(key);
-        }
     }
 
     /**
@@ -172,29 +248,25 @@ public sealed interface ClientRequest extends Message.Request {
      * @param countsAsAccess whether the reads count as hits or misses and protect values from eviction; false for the
      *     QUORUM reads of change-feed consumers
      */
+    @Wire(13)
     record GetAll(
             long id,
             long epoch,
             long deadlineNanos,
-            List<Key> keys,
+            @Size(MAX_BATCH) List<Key> keys,
             @Nullable Consistency level,
             boolean countsAsAccess)
-            implements ClientRequest {
+            implements Batch {
 
         /** Creates a request whose reads count as accesses. */
         public GetAll(long id, long epoch, long deadlineNanos, List<Key> keys, @Nullable Consistency level) {
             this(id, epoch, deadlineNanos, keys, level, true);
         }
 
-        /** Returns a copy that contains only the keys at the given indexes. */
+        @Override
         public GetAll subset(List<Integer> indexes) {
             return new GetAll(
                     id, epoch, deadlineNanos, indexes.stream().map(keys::get).toList(), level, countsAsAccess);
-        }
-
-        @Override
-        public List<Key> orderingKeys() {
-            return keys;
         }
     }
 
@@ -205,17 +277,18 @@ public sealed interface ClientRequest extends Message.Request {
      * @param origin see {@link Put}; all entries share it, because their keys differ
      * @param tags see {@link Put}
      */
+    @Wire(14)
     record PutAll(
             long id,
             long epoch,
             long deadlineNanos,
-            List<PutEntry> entries,
+            @Size(MAX_BATCH) List<PutEntry> entries,
             long timeToLiveMillis,
             @Nullable Consistency level,
             boolean sloppy,
             @Nullable IdempotencyKey origin,
             List<TagGeneration> tags)
-            implements ClientRequest {
+            implements Batch {
 
         /** Creates a request with a strict quorum. */
         public PutAll(
@@ -228,12 +301,12 @@ public sealed interface ClientRequest extends Message.Request {
             this(id, epoch, deadlineNanos, entries, timeToLiveMillis, level, false, null, List.of());
         }
 
-        /** Returns the keys of all entries, in their order. */
+        @Override
         public List<Key> keys() {
             return entries.stream().map(PutEntry::key).toList();
         }
 
-        /** Returns a copy that contains only the entries at the given indexes. */
+        @Override
         public PutAll subset(List<Integer> indexes) {
             return new PutAll(
                     id,
@@ -246,11 +319,6 @@ public sealed interface ClientRequest extends Message.Request {
                     origin,
                     tags);
         }
-
-        @Override
-        public List<Key> orderingKeys() {
-            return entries.stream().map(PutEntry::key).toList();
-        }
     }
 
     /**
@@ -259,44 +327,41 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param origin see {@link PutAll}
      */
+    @Wire(9)
     record BulkPut(
             long id,
             long epoch,
             long deadlineNanos,
-            List<BulkEntry> entries,
+            @Size(MAX_BATCH) List<BulkEntry> entries,
             @Nullable Consistency level,
             @Nullable IdempotencyKey origin)
-            implements ClientRequest {
+            implements Batch {
 
-        /** Returns the keys of all entries, in their order. */
+        @Override
         public List<Key> keys() {
             return entries.stream().map(BulkEntry::key).toList();
         }
 
-        /** Returns a copy that contains only the entries at the given indexes. */
+        @Override
         public BulkPut subset(List<Integer> indexes) {
             return new BulkPut(
                     id, epoch, deadlineNanos, indexes.stream().map(entries::get).toList(), level, origin);
         }
-
-        @Override
-        public List<Key> orderingKeys() {
-            return keys();
-        }
     }
 
     /** Deletes up to {@link #MAX_BATCH} keys independently. See {@link PutAll} for the parameters. */
+    @Wire(25)
     record DeleteAll(
             long id,
             long epoch,
             long deadlineNanos,
-            List<Key> keys,
+            @Size(MAX_BATCH) List<Key> keys,
             @Nullable Consistency level,
             boolean sloppy,
             @Nullable IdempotencyKey origin)
-            implements ClientRequest {
+            implements Batch {
 
-        /** Returns a copy that contains only the keys at the given indexes. */
+        @Override
         public DeleteAll subset(List<Integer> indexes) {
             return new DeleteAll(
                     id, epoch, deadlineNanos, indexes.stream().map(keys::get).toList(), level, sloppy, origin);
@@ -305,11 +370,6 @@ public sealed interface ClientRequest extends Message.Request {
         /** Returns the equivalent request for the key at the given index. */
         public Delete single(int index) {
             return new Delete(id, epoch, deadlineNanos, keys.get(index), level, sloppy, false, origin);
-        }
-
-        @Override
-        public List<Key> orderingKeys() {
-            return keys;
         }
     }
 
@@ -321,6 +381,7 @@ public sealed interface ClientRequest extends Message.Request {
      * @param tags see {@link Put}; if empty, an operation that modifies an entry keeps its tags
      * @param level SERIAL or LOCAL_SERIAL
      */
+    @Wire({AtomicUpdate.TYPE_SERIAL, AtomicUpdate.TYPE_LOCAL_SERIAL})
     record AtomicUpdate(
             long id,
             long epoch,
@@ -330,8 +391,10 @@ public sealed interface ClientRequest extends Message.Request {
             boolean traced,
             @Nullable IdempotencyKey origin,
             List<TagGeneration> tags,
-            Consistency level)
+            @As("level of update") Consistency level)
             implements OneKey {
+        public static final int TYPE_SERIAL = 16;
+        public static final int TYPE_LOCAL_SERIAL = 26;
 
         public AtomicUpdate {
             if (!level.isSerial()) {
@@ -357,8 +420,13 @@ public sealed interface ClientRequest extends Message.Request {
         }
 
         @Override
-        public List<Key> orderingKeys() {
-            return List.of(key);
+        public String name() {
+            return hyphenated(operation.getClass());
+        }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            return level.equals(Consistency.SERIAL) ? TYPE_SERIAL : TYPE_LOCAL_SERIAL;
         }
     }
 
@@ -369,6 +437,7 @@ public sealed interface ClientRequest extends Message.Request {
      * @param level the level of a read; SERIAL or LOCAL_SERIAL for a change
      * @param origin see {@link AtomicUpdate}
      */
+    @Wire(8)
     record View(
             long id,
             long epoch,
@@ -380,8 +449,8 @@ public sealed interface ClientRequest extends Message.Request {
             @Nullable IdempotencyKey origin)
             implements OneKey {
         @Override
-        public List<Key> orderingKeys() {
-            return List.of(key);
+        public String name() {
+            return operation.type().name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -394,15 +463,16 @@ public sealed interface ClientRequest extends Message.Request {
      * @param commitId identifies the commit in all its attempts; null to compare the results and change nothing
      * @param origin the start time of the commit, and whether it is a retry; required with a {@code commitId}
      */
+    @Wire(103)
     record Commit(
             long id,
             long epoch,
             long deadlineNanos,
-            List<Step> steps,
+            @Size(Commit.MAX_STEPS) List<Step> steps,
             Consistency level,
             @Nullable CommitId commitId,
             @Nullable IdempotencyKey origin)
-            implements ClientRequest {
+            implements MultiKey {
 
         /** Maximum number of steps. It allows a read and a write of each of 100,000 keys. */
         public static final int MAX_STEPS = 1 << 18;
@@ -416,7 +486,7 @@ public sealed interface ClientRequest extends Message.Request {
         }
 
         @Override
-        public List<Key> orderingKeys() {
+        public List<Key> keys() {
             return steps.stream().map(step -> step.request().key()).toList();
         }
     }
@@ -428,7 +498,12 @@ public sealed interface ClientRequest extends Message.Request {
      * @param expected the {@linkplain io.murmur.protocol.wire.CommitCodec#fingerprint fingerprint} of the result that
      *     the client has seen, or null for a blind write, which may have any result but a failure
      */
-    record Step(OneKey request, byte @Nullable [] expected) {}
+    record Step(
+            @As("operation") OneKey request,
+            @Max(Step.MAX_FINGERPRINT_BYTES) byte @Nullable [] expected) {
+        /** The size of a SHA-256 hash. A shorter result is its own fingerprint. */
+        public static final int MAX_FINGERPRINT_BYTES = 32;
+    }
 
     /**
      * Identifies a {@link Commit}.
@@ -448,16 +523,18 @@ public sealed interface ClientRequest extends Message.Request {
      * @param omittedWrites the number of writes that {@code requests} omits, because the copy has them. The result is a
      *     {@link ClientReply.Conflict} if the node has no such copy
      */
+    @Wire(104)
     record Preview(
             long id,
             long epoch,
             long deadlineNanos,
-            List<OneKey> requests,
+            @As("operations on one key") List<OneKey> requests,
             @Nullable Consistency level,
-            long copyId,
-            int omittedWrites)
-            implements ClientRequest {
+            @Fixed long copyId,
+            @Max(Commit.MAX_STEPS) int omittedWrites)
+            implements Keyed {
 
+        @Override
         public Key key() {
             return requests.get(0).key();
         }
@@ -477,15 +554,16 @@ public sealed interface ClientRequest extends Message.Request {
      * @param partitions the partitions of a {@link Failure.Superseded}, in ascending order, or empty for all. Only sent
      *     with a client id
      */
+    @Wire(17)
     record Clear(
             long id,
             long epoch,
             long deadlineNanos,
-            String cache,
+            @As("cache") String cache,
             @Nullable IdempotencyKey origin,
             @Nullable Consistency level,
-            List<Integer> partitions)
-            implements ClientRequest {
+            @As("partitions to clear") List<Integer> partitions)
+            implements CacheWide {
 
         /** Creates a request for all partitions. */
         public Clear(
@@ -520,8 +598,15 @@ public sealed interface ClientRequest extends Message.Request {
      * @param cache the cache name; ignored for {@link Action#LIST}
      * @param settings at most {@link #MAX_SETTINGS} settings in configuration syntax, such as {@code ttl=30m}
      */
-    record ManageCache(long id, long epoch, long deadlineNanos, Action action, String cache, List<String> settings)
-            implements ClientRequest {
+    @Wire(18)
+    record ManageCache(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Fixed Action action,
+            @As("cache") String cache,
+            @Size(MAX_SETTINGS) @Max(MAX_NAME_BYTES) List<String> settings)
+            implements CacheWide {
 
         /** The management operation to perform. */
         public enum Action {
@@ -545,18 +630,19 @@ public sealed interface ClientRequest extends Message.Request {
      * @param prefix the bytes that the returned keys start with, or null for all keys. Other keys may count towards
      *     {@code limit}
      */
+    @Wire(19)
     record GetKeys(
             long id,
             long epoch,
             long deadlineNanos,
-            String cache,
-            int slot,
+            @As("cache") String cache,
+            @Max(Slots.COUNT) int slot,
             @Nullable Key after,
-            int limit,
+            @Max(MAX_LISTED_KEYS) int limit,
             @Nullable Consistency level,
             long changedSinceMillis,
-            byte @Nullable [] prefix)
-            implements ClientRequest {}
+            @Max(Limits.KEY_CEILING_BYTES) byte @Nullable [] prefix)
+            implements CacheWide {}
 
     /**
      * Reads a cache's changed keys from a node's journal, which the node maintains while consumers poll it. The result
@@ -569,17 +655,18 @@ public sealed interface ClientRequest extends Message.Request {
      *     {@linkplain io.murmur.protocol.feed.ConsumerGroupState#shareOf key shares}
      * @param failsIfEvictable whether to fail as a bad request if the cache may evict values without a TTL
      */
+    @Wire(23)
     record GetChanges(
             long id,
             long epoch,
             long deadlineNanos,
-            String cache,
-            long journal,
+            @As("cache") String cache,
+            @Fixed long journal,
             long number,
-            int limit,
-            int shares,
+            @Max(MAX_BATCH) int limit,
+            @Fixed int shares,
             boolean failsIfEvictable)
-            implements ClientRequest {
+            implements CacheWide {
 
         /** The {@link #shares} mask that selects all keys. */
         public static final int ALL_SHARES = -1;
@@ -593,16 +680,23 @@ public sealed interface ClientRequest extends Message.Request {
      * @param position the position from the previous reply, initially 0
      * @param waitMillis how long the node waits if nothing has changed, 0 to {@link #MAX_WAIT_MILLIS}
      */
+    @Wire(28)
     record GetInvalidations(
-            long id, long epoch, long deadlineNanos, String cache, long log, long position, int waitMillis)
-            implements ClientRequest {
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @As("cache") String cache,
+            @Fixed long log,
+            long position,
+            @Max(GetInvalidations.MAX_WAIT_MILLIS) int waitMillis)
+            implements CacheWide {
 
         /** The longest wait. It is short, because a node that shuts down first answers all requests. */
         public static final int MAX_WAIT_MILLIS = 250;
     }
 
     /** A publish/subscribe request. The node that receives it handles it, without any replica. */
-    sealed interface PubSub extends ClientRequest {
+    sealed interface PubSub extends NodeWide {
 
         /** The longest time that a node delays its reply. A node that shuts down first answers all requests. */
         int MAX_WAIT_MILLIS = 250;
@@ -615,7 +709,14 @@ public sealed interface ClientRequest extends Message.Request {
      * @param secret a random number that identifies the client; subscribers see only its hash
      * @param sequence the {@linkplain io.murmur.protocol.pubsub.MessageOrigin#sequence number} of the first message
      */
-    record Publish(long id, long epoch, long deadlineNanos, long secret, long sequence, List<TopicMessage> messages)
+    @Wire(107)
+    record Publish(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Fixed long secret,
+            long sequence,
+            @Size(MAX_BATCH) List<TopicMessage> messages)
             implements PubSub {}
 
     /**
@@ -625,8 +726,14 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param session the session to change, or {@link ClientReply.Deliveries#NO_SESSION} to start a new one
      */
+    @Wire(108)
     record Subscribe(
-            long id, long epoch, long deadlineNanos, long session, List<Long> removed, List<ChannelFilter> added)
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Fixed long session,
+            @Size(MAX_BATCH) List<Long> removed,
+            @Size(MAX_BATCH) List<ChannelFilter> added)
             implements PubSub {
 
         private static final List<Key> ORDERING_KEYS = List.of(Key.of("subscriptions", ""));
@@ -642,7 +749,9 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param position the position from the previous reply, initially 0
      */
-    record GetMessages(long id, long epoch, long deadlineNanos, long session, long position) implements PubSub {}
+    @Wire(109)
+    record GetMessages(
+            long id, long epoch, long deadlineNanos, @Fixed long session, long position) implements PubSub {}
 
     /** Maximum number of settings in one {@link ManageCache} request. */
     int MAX_SETTINGS = 32;
@@ -655,15 +764,16 @@ public sealed interface ClientRequest extends Message.Request {
      * @param timeToLiveMillis the TTL of an entry that the record must outlive, as in {@link Put}
      * @param level the level at which that entry will be written
      */
+    @Wire(27)
     record AcquireTag(
             long id,
             long epoch,
             long deadlineNanos,
-            String cache,
-            String tag,
+            @As("cache") String cache,
+            @As("tag") String tag,
             long timeToLiveMillis,
             @Nullable Consistency level)
-            implements ClientRequest {
+            implements Keyed {
 
         /** Creates a request at QUORUM. */
         public AcquireTag(long id, long epoch, long deadlineNanos, String cache, String tag, long timeToLiveMillis) {
@@ -671,6 +781,7 @@ public sealed interface ClientRequest extends Message.Request {
         }
 
         /** Returns the key of the tag's record. */
+        @Override
         public Key key() {
             return TagRecord.key(cache, tag);
         }
@@ -683,8 +794,16 @@ public sealed interface ClientRequest extends Message.Request {
      * @param key the key of the collection
      * @param isLocal whether the level is LOCAL_SERIAL instead of SERIAL
      */
-    record Transfer(long id, long epoch, long deadlineNanos, Key key, TransferStep step, byte[] body, boolean isLocal)
-            implements ClientRequest {
+    @Wire(7)
+    record Transfer(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            Key key,
+            TransferStep step,
+            @Max(Transfer.MAX_BODY_BYTES) byte[] body,
+            boolean isLocal)
+            implements Keyed {
 
         /** Maximum size of a body: a page as large as a value, and its name. */
         public static final int MAX_BODY_BYTES = Limits.VALUE_CEILING_BYTES + 1024;
@@ -717,7 +836,8 @@ public sealed interface ClientRequest extends Message.Request {
     }
 
     /** Asks for the coordinator's current ring. */
-    record GetRing(long id, long epoch, long deadlineNanos) implements ClientRequest {}
+    @Wire(15)
+    record GetRing(long id, long epoch, long deadlineNanos) implements NodeWide {}
 
     /** A key and the value to be put. */
     record PutEntry(Key key, TypedValue value) {}
@@ -728,5 +848,5 @@ public sealed interface ClientRequest extends Message.Request {
      * @param value as in a {@link Put}, or the root of a collection with a new id and all its pages inline
      * @param expiresAtMillis in milliseconds of the cluster time, or {@link io.murmur.model.Cell#NEVER}
      */
-    record BulkEntry(Key key, TypedValue value, long expiresAtMillis) {}
+    record BulkEntry(Key key, TypedValue value, @Fixed long expiresAtMillis) {}
 }

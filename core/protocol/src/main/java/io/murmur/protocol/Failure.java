@@ -1,6 +1,14 @@
 package io.murmur.protocol;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_DETAIL_BYTES;
+import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
+
 import io.murmur.model.Version;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Truncated;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +77,9 @@ public sealed interface Failure {
     }
 
     /** The request was not sent, because fewer replicas are alive than the consistency level requires. */
-    record Unavailable(int alive, int required) implements Failure {
+    @Wire(0)
+    record Unavailable(
+            @Max(MAX_MEMBERS) int alive, @Max(MAX_MEMBERS) int required) implements Failure {
 
         /** The failure of a node that cannot serve the request at any level until its peers respond. */
         public static final Unavailable NODE = new Unavailable(0, 0);
@@ -106,7 +116,12 @@ public sealed interface Failure {
      * @param required the number of replies needed, or 0 if the request was not waiting for the replicas of one key
      * @param cause not part of the wire format, so a receiver derives it from {@code required}
      */
-    record Timeout(int acknowledged, int required, Effect effect, Cause cause) implements Failure {
+    @Wire(1)
+    record Timeout(
+            @Max(MAX_MEMBERS) int acknowledged,
+            @Max(MAX_MEMBERS) int required,
+            @Fixed Effect effect,
+            Cause cause) implements Failure {
 
         /** The step or resource for which a request was waiting at its deadline. */
         public enum Cause {
@@ -164,7 +179,8 @@ public sealed interface Failure {
     }
 
     /** The request was rejected without being executed, because too much work is queued. */
-    record Overloaded(String where) implements Failure {
+    @Wire(2)
+    record Overloaded(@Truncated(MAX_DETAIL_BYTES) String where) implements Failure {
         @Override
         public Effect effect() {
             return Effect.NONE;
@@ -177,7 +193,8 @@ public sealed interface Failure {
     }
 
     /** The coordinator's clock disagrees with its peers, or too many replicas rejected a version as too far ahead. */
-    record ClockDrift(long millisTooFarAhead, Effect effect) implements Failure {
+    @Wire(3)
+    record ClockDrift(long millisTooFarAhead, @Fixed Effect effect) implements Failure {
         @Override
         public String message() {
             return String.format(
@@ -188,7 +205,8 @@ public sealed interface Failure {
     }
 
     /** The request was routed with a ring that differs from the replicas' ring. Fetch the ring and retry. */
-    record StaleRing(long epoch, Effect effect) implements Failure {
+    @Wire(4)
+    record StaleRing(long epoch, @Fixed Effect effect) implements Failure {
         @Override
         public String message() {
             return "stale ring: the request was routed with a different epoch than the replicas use (" + epoch
@@ -197,7 +215,10 @@ public sealed interface Failure {
     }
 
     /** Storage errors, such as a full disk or a damaged file, left too few replicas to meet the consistency level. */
-    record StorageFailed(String detail, Effect effect) implements Failure {
+    @Wire(5)
+    record StorageFailed(
+            @Truncated(MAX_DETAIL_BYTES) String detail,
+            @Fixed Effect effect) implements Failure {
         @Override
         public String message() {
             return "storage failed: " + detail;
@@ -208,7 +229,8 @@ public sealed interface Failure {
      * The request is invalid, for example because of an unknown cache, an oversized key or value, or an unsupported
      * level.
      */
-    record BadRequest(String detail) implements Failure {
+    @Wire(6)
+    record BadRequest(@Truncated(MAX_DETAIL_BYTES) String detail) implements Failure {
         @Override
         public Effect effect() {
             return Effect.NONE;
@@ -221,7 +243,8 @@ public sealed interface Failure {
     }
 
     /** The user lacks the required permission in the node's users file. */
-    record Forbidden(String detail) implements Failure {
+    @Wire(7)
+    record Forbidden(@Truncated(MAX_DETAIL_BYTES) String detail) implements Failure {
         @Override
         public Effect effect() {
             return Effect.NONE;
@@ -243,7 +266,11 @@ public sealed interface Failure {
      *     attempts. The client may then change the version only if it knows that none of them had an effect
      * @param partitions the partitions that a clear has yet to clear, in ascending order; empty for other requests
      */
-    record Superseded(Version version, Effect effect, List<Integer> partitions) implements Failure {
+    @Wire(9)
+    record Superseded(
+            Version version,
+            @Fixed Effect effect,
+            @As("partitions") List<Integer> partitions) implements Failure {
 
         /** Creates the result for one key. */
         public Superseded(Version version, Effect effect) {
@@ -257,7 +284,8 @@ public sealed interface Failure {
     }
 
     /** The cache exceeds its size limit, and its eviction policy cannot free enough space. */
-    record CacheFull(String cache) implements Failure {
+    @Wire(8)
+    record CacheFull(@As("cache") String cache) implements Failure {
         @Override
         public Effect effect() {
             return Effect.NONE;

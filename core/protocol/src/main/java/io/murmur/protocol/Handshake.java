@@ -1,8 +1,15 @@
 package io.murmur.protocol;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_DETAIL_BYTES;
+import static io.murmur.protocol.schema.WireLimits.MAX_NAME_BYTES;
+
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Truncated;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +33,12 @@ public sealed interface Handshake extends Message {
      * @param credentials a client's credentials, or null; nodes authenticate with certificates
      * @param claim distinguishes a node from its clones and from nodes of other clusters; null for a client
      */
+    @Wire(1)
     record Hello(
             VersionRange versions,
-            String cluster,
+            @Max(MAX_NAME_BYTES) String cluster,
             @Nullable NodeId node,
-            String name,
+            @Truncated(MAX_NAME_BYTES) String name,
             @Nullable WireCredentials credentials,
             @Nullable IdentityClaim claim)
             implements Handshake {
@@ -66,13 +74,15 @@ public sealed interface Handshake extends Message {
      * @param epoch the epoch of the node's ring, or 0 if it has none yet
      * @param clusterId the node's cluster, or null if it has no ring yet
      */
+    @Wire(2)
     record Welcome(
-            int protocol,
-            String cluster,
+            @Max(Integer.MAX_VALUE) int protocol,
+            @Max(MAX_NAME_BYTES) String cluster,
             NodeId node,
-            String name,
+            @Truncated(MAX_NAME_BYTES) String name,
             long epoch,
-            @Nullable ClusterId clusterId) implements Handshake {}
+            @As("trailing cluster id") @Nullable ClusterId clusterId)
+            implements Handshake {}
 
     /**
      * Rejects a connection before closing it, possibly after an earlier {@link Welcome}. The connecting side also sends
@@ -80,7 +90,8 @@ public sealed interface Handshake extends Message {
      *
      * @param reason a human-readable explanation with the remedy
      */
-    record Rejected(String reason, Cause cause) implements Handshake {
+    @Wire(3)
+    record Rejected(@Truncated(MAX_DETAIL_BYTES) String reason, Cause cause) implements Handshake {
 
         /** Creates a rejection with {@link Cause#OTHER}. */
         public Rejected(String reason) {
@@ -110,5 +121,6 @@ public sealed interface Handshake extends Message {
      *
      * <p>A node sends it as the last message on a connection that it has replaced. The receiver then disconnects.
      */
+    @Wire(4)
     record GoAway() implements Handshake {}
 }

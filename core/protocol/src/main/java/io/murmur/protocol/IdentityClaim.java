@@ -1,6 +1,8 @@
 package io.murmur.protocol;
 
 import io.murmur.model.ring.ClusterId;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record IdentityClaim(
         @Nullable ClusterId cluster,
-        String address,
+        @Max(IdentityClaim.MAX_ADDRESS_BYTES) String address,
         long generation,
-        List<Long> previousGenerations,
+        @Size(IdentityClaim.MAX_PREVIOUS_GENERATIONS) List<Long> previousGenerations,
         long lastCleanGeneration) {
 
     /** Maximum number of previous generations, which keeps the handshake small. */

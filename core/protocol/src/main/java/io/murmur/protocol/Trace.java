@@ -1,8 +1,16 @@
 package io.murmur.protocol;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
+
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +33,14 @@ import org.jspecify.annotations.Nullable;
 public record Trace(
         Kind kind,
         Key key,
-        int partition,
+        @Max(Slots.COUNT - 1) int partition,
         NodeId coordinator,
         Consistency level,
-        long startedAtMillis,
-        int micros,
+        @Fixed long startedAtMillis,
+        @Max(Integer.MAX_VALUE) int micros,
         RequestOutcome outcome,
-        List<TracedCall> steps,
-        int omitted) {
+        @Size(Trace.MAX_STEPS) List<TracedCall> steps,
+        @Max(Integer.MAX_VALUE) int omitted) {
 
     /** Maximum number of recorded steps, which bounds the trace of a request with many retries. */
     public static final int MAX_STEPS = 256;
@@ -99,6 +107,7 @@ public record Trace(
     /** The outcome of the traced request. */
     public sealed interface RequestOutcome {
         /** The request is still in flight. */
+        @Wire(0)
         record InFlight() implements RequestOutcome {}
 
         /**
@@ -106,9 +115,11 @@ public record Trace(
          *
          * @param owners the number of replicas and fallback nodes that confirmed the result
          */
-        record Done(int owners) implements RequestOutcome {}
+        @Wire(1)
+        record Done(@Max(MAX_MEMBERS) int owners) implements RequestOutcome {}
 
         /** The request failed or timed out. */
+        @Wire(2)
         record Failed(Failure failure) implements RequestOutcome {}
     }
 
@@ -244,9 +255,9 @@ public record Trace(
             Action action,
             @Nullable NodeId target,
             Reason reason,
-            int attempt,
-            int sentMicros,
-            int respondedMicros,
+            @Max(Integer.MAX_VALUE) int attempt,
+            @Max(Integer.MAX_VALUE) int sentMicros,
+            @As("response time") int respondedMicros,
             StepResponse response) {
 
         /** The {@link #respondedMicros} of a step without a response. */

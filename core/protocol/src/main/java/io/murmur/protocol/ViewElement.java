@@ -1,5 +1,7 @@
 package io.murmur.protocol;
 
+import io.murmur.model.Limits;
+import io.murmur.protocol.schema.Wire.Max;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param value the value of a field or the body of a message, otherwise null
  * @param number the bits of a member's score or the delivery count or delay of a message, otherwise 0
  */
-public record ViewElement(byte[] name, byte @Nullable [] value, long number) {
+public record ViewElement(
+        @Max(Limits.VALUE_CEILING_BYTES) byte[] name,
+        @Max(Limits.VALUE_CEILING_BYTES) byte @Nullable [] value,
+        long number) {
     /** An upper bound on the encoded size of the lengths and the number. */
     public static final int OVERHEAD_BYTES = 19;
 

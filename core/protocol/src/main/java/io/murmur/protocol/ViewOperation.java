@@ -1,5 +1,7 @@
 package io.murmur.protocol;
 
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +13,10 @@ import java.util.Optional;
  *
  * @param parameters the numbers that the type lists. Durations are in milliseconds, and scores are given by their bits
  */
-public record ViewOperation(Opcode type, List<ViewElement> elements, List<Long> parameters) {
+public record ViewOperation(
+        Opcode type,
+        @Size(ViewOperation.MAX_ELEMENTS) List<ViewElement> elements,
+        @As("parameters") List<Long> parameters) {
     /** Maximum number of elements that one operation can name or ask for. */
     public static final int MAX_ELEMENTS = 10_000;
 

@@ -261,24 +261,12 @@ public final class WriteAttempts {
     }
 
     private static int keyCount(ClientRequest request) {
-        if (request instanceof ClientRequest.PutAll all) {
-            return all.entries().size();
-        }
-        if (request instanceof ClientRequest.BulkPut all) {
-            return all.entries().size();
-        }
-        return request instanceof ClientRequest.DeleteAll all ? all.keys().size() : 1;
+        return request instanceof ClientRequest.Batch batch ? batch.keys().size() : 1;
     }
 
     private ClientRequest subset(ClientRequest request, List<Integer> indexes) {
-        if (request instanceof ClientRequest.PutAll all) {
-            return all.subset(indexes);
-        }
-        if (request instanceof ClientRequest.BulkPut all) {
-            return all.subset(indexes);
-        }
-        if (request instanceof ClientRequest.DeleteAll all) {
-            return all.subset(indexes);
+        if (request instanceof ClientRequest.Batch batch) {
+            return batch.subset(indexes);
         }
         return request instanceof ClientRequest.Clear clear ? clear.subset(partitions) : request;
     }

@@ -46,8 +46,16 @@ sealed interface Authorization {
     /** The whole request is allowed. */
     record Allowed() implements Authorization {}
 
-    /** The whole request is denied with the given reply. */
-    record Denied(ClientReply reply) implements Authorization {}
+    /**
+     * The whole request is denied with the given reply.
+     *
+     * @param keyIndex the position in {@link ClientRequest#keys} of the key that has caused a single failure
+     */
+    record Denied(ClientReply reply, int keyIndex) implements Authorization {
+        Denied(ClientReply reply) {
+            this(reply, 0);
+        }
+    }
 
     /**
      * Only some keys of a batch are allowed.
@@ -145,29 +153,22 @@ sealed interface Authorization {
             case ClientRequest.Commit commit -> all(commit, commit.requests(), user);
             case ClientRequest.Preview preview -> all(preview, preview.requests(), user);
             case ClientRequest.Transfer transfer -> single(transfer, collectionDenial(transfer.key(), ADMIN, user));
-            case ClientRequest.GetAll all -> batch(all, all.keys(), key -> denial(key, READ, user), all::subset);
-            case ClientRequest.DeleteAll all -> batch(all, all.keys(), key -> denial(key, WRITE, user), all::subset);
+            case ClientRequest.GetAll all -> batch(all, key -> denial(key, READ, user));
+            case ClientRequest.DeleteAll all -> batch(all, key -> denial(key, WRITE, user));
             case ClientRequest.PutAll all
             when all.entries().stream().anyMatch(entry -> entry.value().isCollection()) ->
-                batch(all, all.keys(), key -> denial(key, ADMIN, user), all::subset);
-            case ClientRequest.PutAll all ->
-                batch(all, all.keys(), key -> denial(key, WRITE, all.tags(), user), all::subset);
+                batch(all, key -> denial(key, ADMIN, user));
+            case ClientRequest.PutAll all -> batch(all, key -> denial(key, WRITE, all.tags(), user));
             case ClientRequest.BulkPut all -> bulkPut(all, user);
             case ClientRequest.Clear clear -> single(clear, denial(clear.cache(), WRITE, user));
             case ClientRequest.AcquireTag tag ->
                 single(tag, tagDenial(tag.cache(), tag.tag().getBytes(UTF_8), user));
-            case ClientRequest.GetKeys keys ->
-                listing(keys, keys.cache(), user, readable -> new FilteredListing(keys, readable));
+            case ClientRequest.GetKeys keys -> listing(keys, user, readable -> new FilteredListing(keys, readable));
             case ClientRequest.GetChanges changes ->
-                listing(
-                        changes,
-                        changes.cache(),
-                        user,
-                        readable -> new Filtered(changes, readable::filterFeed, List.of()));
+                listing(changes, user, readable -> new Filtered(changes, readable::filterFeed, List.of()));
             case ClientRequest.GetInvalidations poll ->
                 listing(
                         poll,
-                        poll.cache(),
                         user,
                         readable -> new Filtered(readable.toNodeLog(poll), readable::filterFeed, List.of()));
             case ClientRequest.Publish publish -> user == null ? ALLOWED : publish(publish, user);
@@ -205,7 +206,8 @@ sealed interface Authorization {
 
     /** Checks a request whose reply names keys. */
     private static Authorization listing(
-            ClientRequest request, String cache, @Nullable User user, Function<ReadableKeys, Authorization> filtered) {
+            ClientRequest.CacheWide request, @Nullable User user, Function<ReadableKeys, Authorization> filtered) {
+        String cache = request.cache();
         return user != null
                         && !user.hasPermission(Permission.READ, cache)
                         && user.hasPermissionOnSomeKeys(Permission.READ, cache)
@@ -289,9 +291,7 @@ sealed interface Authorization {
                 request.entries().stream().anyMatch(entry -> entry.value().isPaged());
         return batch(
                 request,
-                request.keys(),
-                key -> hasRoot && key.isEntry() ? denial(key.cache(), required, user) : denial(key, required, user),
-                request::subset);
+                key -> hasRoot && key.isEntry() ? denial(key.cache(), required, user) : denial(key, required, user));
     }
 
     private static List<Permission> requiredPermissions(ViewOperation operation) {
@@ -398,18 +398,17 @@ sealed interface Authorization {
             if (denial != null) {
                 return single(request, denial);
             }
-            if (of(operation, user) instanceof Denied(ClientReply.One reply)) {
-                return new Denied(new ClientReply.One(request.id(), 0, reply.result()));
+            if (of(operation, user) instanceof Denied denied && denied.reply() instanceof ClientReply.One reply) {
+                return new Denied(
+                        new ClientReply.One(request.id(), 0, reply.result()),
+                        request.keys().indexOf(operation.key()));
             }
         }
         return ALLOWED;
     }
 
-    private static Authorization batch(
-            ClientRequest request,
-            List<Key> keys,
-            Function<Key, @Nullable Failure> check,
-            Function<List<Integer>, ClientRequest> part) {
+    private static Authorization batch(ClientRequest.Batch request, Function<Key, @Nullable Failure> check) {
+        List<Key> keys = request.keys();
         if (keys.stream().allMatch(key -> check.apply(key) == null)) {
             return ALLOWED;
         }
@@ -421,7 +420,7 @@ sealed interface Authorization {
                 permitted.add(index);
             }
         }
-        PartlyAllowed partial = new PartlyAllowed(part.apply(permitted), Arrays.asList(denials));
+        PartlyAllowed partial = new PartlyAllowed(request.subset(permitted), Arrays.asList(denials));
         return permitted.isEmpty()
                 ? new Denied(partial.mergeReply(new ClientReply.Many(request.id(), 0, List.of())))
                 : partial;

@@ -1,6 +1,5 @@
 package io.murmur.node.net;
 
-import com.google.common.base.CaseFormat;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.protocol.ClientReply;
@@ -28,32 +27,35 @@ final class ClientAudit {
     }
 
     /** Records a rejected request if it lacks a permission. */
-    void recordDenial(ClientRequest request, @Nullable User user, ClientReply reply) {
-        List<ClientReply.Result> results = switch (reply) {
-            case ClientReply.One one -> List.of(one.result());
-            case ClientReply.Many many -> many.results();
-            default -> List.of();
-        };
-        recordDenial(
-                request,
-                user,
-                results.stream().<@Nullable Failure>map(ClientAudit::failure).toList());
+    void recordDenial(ClientRequest request, @Nullable User user, Authorization.Denied denied) {
+        if (denied.reply() instanceof ClientReply.Many many) {
+            recordDenial(
+                    request,
+                    user,
+                    many.results().stream()
+                            .<@Nullable Failure>map(ClientAudit::failure)
+                            .toList());
+        } else if (denied.reply() instanceof ClientReply.One one
+                && failure(one.result()) instanceof Failure.Forbidden denial) {
+            record(request, denied.keyIndex(), user, denial);
+        }
     }
 
     /** Records the first key of a request that lacks a permission. {@code failures} has null for each allowed key. */
     void recordDenial(ClientRequest request, @Nullable User user, List<@Nullable Failure> failures) {
         for (int index = 0; index < failures.size(); index++) {
             if (failures.get(index) instanceof Failure.Forbidden denial) {
-                Key key = key(request, index);
-                log.record(actor(user)
-                        .denied(
-                                action(request),
-                                key == null ? cache(request) : key.cache(),
-                                key == null ? "" : new String(key.bytes(), StandardCharsets.UTF_8),
-                                denial.detail()));
+                record(request, index, user, denial);
                 return;
             }
         }
+    }
+
+    private void record(ClientRequest request, int keyIndex, @Nullable User user, Failure.Forbidden denial) {
+        List<Key> keys = request.keys();
+        String cache = keys.isEmpty() ? request.cache() : keys.get(keyIndex).cache();
+        String target = keys.isEmpty() ? "" : new String(keys.get(keyIndex).bytes(), StandardCharsets.UTF_8);
+        log.record(actor(user).denied(action(request), cache, target, denial.detail()));
     }
 
     private static @Nullable Failure failure(ClientReply.Result result) {
@@ -67,11 +69,11 @@ final class ClientAudit {
         }
         // The function must not retain the request's value.
         String action = action(request);
-        String cache = cache(request);
+        String cache = request.cache();
         String target = request instanceof ClientRequest.ManageCache manage ? String.join(" ", manage.settings()) : "";
         return reply -> {
             Failure failure = reply instanceof ClientReply.One one ? failure(one.result()) : null;
-            String error = failure == null ? null : name(failure);
+            String error = failure == null ? null : failure.name();
             log.record(actor(user).completed(AuditEvent.Type.ADMIN, action, cache, target, error));
             return reply;
         };
@@ -94,39 +96,7 @@ final class ClientAudit {
             case ClientRequest.ManageCache manage -> manage.action().name().toLowerCase(Locale.ROOT) + "-cache";
             case ClientRequest.Clear ignored -> "clear-cache";
             case ClientRequest.Put put when put.key().kind() == KeyKind.SCRIPT -> "restore-script";
-            default -> name(request);
-        };
-    }
-
-    private static String name(Object message) {
-        return CaseFormat.UPPER_CAMEL.to(
-                CaseFormat.LOWER_HYPHEN, message.getClass().getSimpleName());
-    }
-
-    /** Returns the key to which the result with this index belongs, or null if there is no such key. */
-    private static @Nullable Key key(ClientRequest request, int index) {
-        return switch (request) {
-            case ClientRequest.OneKey one -> one.key();
-            case ClientRequest.Transfer transfer -> transfer.key();
-            case ClientRequest.GetAll all -> all.keys().get(index);
-            case ClientRequest.PutAll all -> all.keys().get(index);
-            case ClientRequest.BulkPut all -> all.keys().get(index);
-            case ClientRequest.DeleteAll all -> all.keys().get(index);
-            default -> null;
-        };
-    }
-
-    private static String cache(ClientRequest request) {
-        return switch (request) {
-            case ClientRequest.OneKey one -> one.key().cache();
-            case ClientRequest.Transfer transfer -> transfer.key().cache();
-            case ClientRequest.Clear clear -> clear.cache();
-            case ClientRequest.ManageCache manage -> manage.cache();
-            case ClientRequest.GetKeys keys -> keys.cache();
-            case ClientRequest.GetChanges changes -> changes.cache();
-            case ClientRequest.GetInvalidations poll -> poll.cache();
-            case ClientRequest.AcquireTag tag -> tag.cache();
-            default -> "";
+            default -> request.name();
         };
     }
 }

@@ -205,7 +205,7 @@ final class ClientCalls {
             case Authorization.FilteredListing listing -> list(listing, listing.request(), user, arrivalNanos, bytes);
             case Authorization.Denied denied -> {
                 memory.release(bytes);
-                audit.recordDenial(request, user, denied.reply());
+                audit.recordDenial(request, user, denied);
                 reply(denied.reply());
             }
         }

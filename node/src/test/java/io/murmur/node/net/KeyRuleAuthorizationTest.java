@@ -3,6 +3,8 @@ package io.murmur.node.net;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
@@ -24,10 +26,14 @@ import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
 import io.murmur.security.Users;
+import io.murmur.security.audit.AuditLog;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -83,6 +89,58 @@ class KeyRuleAuthorizationTest {
                 new ClientRequest.AcquireTag(1, 1, 0, CACHE, name, 0),
                 new ClientRequest.Transfer(1, 1, 0, key, ClientRequest.TransferStep.READ, new byte[0], false),
                 new ClientRequest.GetRing(1, 1, 0));
+    }
+
+    /** Returns the action, cache and target that the audit log has for each denied request. */
+    private static List<String> auditedDenials(List<ClientRequest> requests) throws IOException {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        try (AuditLog log = new AuditLog("node", () -> 0, (isAdmin, line) -> lines.add(line))) {
+            for (ClientRequest request : requests) {
+                if (Authorization.of(request, USER) instanceof Authorization.Denied denied) {
+                    new ClientAudit(log, "client").recordDenial(request, USER, denied);
+                }
+            }
+        }
+        List<String> denials = new ArrayList<>();
+        ObjectMapper json = new ObjectMapper();
+        for (String line : lines) {
+            JsonNode event = json.readTree(line);
+            denials.add(event.path("action").asText() + "|"
+                    + event.path("cache").asText() + "|" + event.path("target").asText());
+        }
+        return denials;
+    }
+
+    @Test
+    void auditsTheCacheAndKeyOfTheDeniedStepOfATransaction() throws IOException {
+        List<ClientRequest.Step> steps = Stream.of(key("own:1"), Key.of("orders", "foreign"), key("own:2"))
+                .map(key -> new ClientRequest.Step(new ClientRequest.Delete(1, 1, 0, key, null), null))
+                .toList();
+
+        assertThat(auditedDenials(List.of(new ClientRequest.Commit(1, 1, 0, steps, Consistency.SERIAL, null, null))))
+                .containsExactly("commit|orders|foreign");
+    }
+
+    @Test
+    void auditsTheNameCacheAndKeyOfEachDeniedRequest() throws IOException {
+        assertThat(auditedDenials(requests("x")))
+                .containsExactlyInAnyOrder(
+                        "get|shared|x",
+                        "delete|shared|x",
+                        "put|shared|x",
+                        "get-all|shared|x",
+                        "put-all|shared|x",
+                        "bulk-put|shared|x",
+                        "delete-all|shared|x",
+                        "get-and-remove|shared|x",
+                        "list-pop-first|shared|x",
+                        "commit|shared|x",
+                        "preview|shared|x",
+                        "acquire-tag|shared|x",
+                        "transfer|shared|x",
+                        "clear-cache|shared|",
+                        "drop-cache|shared|",
+                        "publish||");
     }
 
     private static ClientRequest put(Key key, String... tags) {

@@ -10,6 +10,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.Commit;
 import io.murmur.protocol.ClientRequest.OneKey;
 import io.murmur.protocol.ClientRequest.Step;
+import io.murmur.protocol.wire.ClientFormat;
 import io.murmur.protocol.wire.CommitCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
@@ -160,7 +161,7 @@ final class TransactionLog {
     /** Returns a request that shares no array with the application, and counts it against the limits. */
     private OneKey copyOf(OneKey request) {
         buffer.clear();
-        CommitCodec.writeStep(buffer, new Step(request, null));
+        ClientFormat.writeClientRequestStep(buffer, new Step(request, null));
         if (steps.size() == Commit.MAX_STEPS || bytes + buffer.size() + MAX_EXPECTED_BYTES > Commit.MAX_BYTES) {
             throw CacheCodec.badRequest(
                     "a transaction can have at most " + Commit.MAX_STEPS + " operations and " + Commit.MAX_BYTES
@@ -168,7 +169,7 @@ final class TransactionLog {
                     null);
         }
         bytes += buffer.size();
-        return CommitCodec.readStep(new WireReader(buffer.array(), 0, buffer.size()))
+        return ClientFormat.readClientRequestStep(new WireReader(buffer.array(), 0, buffer.size()))
                 .request();
     }
 

@@ -1,9 +1,10 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Version;
+import io.murmur.protocol.schema.Wire.Fixed;
 
 /** The part of a cell's version that replicas record for each recent write. */
-public record CellId(long timestamp, int nodeHash) implements Comparable<CellId> {
+public record CellId(@Fixed long timestamp, @Fixed int nodeHash) implements Comparable<CellId> {
 
     /** Returns the id of the cell with this version. */
     public static CellId of(Version version) {

@@ -1,6 +1,8 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.ring.ClusterVersion;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Fixed;
 import org.jspecify.annotations.Nullable;
 
 /** A message with which nodes compare their clocks. */
@@ -13,6 +15,7 @@ public sealed interface ClockMessage extends PeerMessage {
      * @param hasChanged whether the sender's clock has changed, so that the receiver should probe it in turn
      * @param uptime the sender's uptime, for multi-key reads; null before cluster version 6
      */
+    @Wire(110)
     record Probe(long id, boolean hasChanged, @Nullable Uptime uptime) implements ClockMessage {
 
         /** Creates a probe without an uptime. */
@@ -35,6 +38,12 @@ public sealed interface ClockMessage extends PeerMessage {
      * @param isSynchronized whether the sender's system clock has been confirmed, and has not stepped or been outvoted
      *     since
      */
-    record Reading(long id, long systemMillis, long offsetMillis, long highWaterMillis, boolean isSynchronized)
+    @Wire(111)
+    record Reading(
+            long id,
+            @Fixed long systemMillis,
+            @Fixed long offsetMillis,
+            @Fixed long highWaterMillis,
+            boolean isSynchronized)
             implements ClockMessage {}
 }

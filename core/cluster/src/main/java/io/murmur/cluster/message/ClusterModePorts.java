@@ -1,12 +1,17 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
+
+import io.murmur.protocol.schema.Wire.Max;
+
 /**
  * The ports at which Redis cluster clients reach a node.
  *
  * @param port the listening port, 1 to 65535
  * @param externalPort the port on the host of the node's {@link ExternalAddress}, 1 to 65535; unused without one
  */
-public record ClusterModePorts(int port, int externalPort) {
+public record ClusterModePorts(
+        @Max(MAX_PORT) int port, @Max(MAX_PORT) int externalPort) {
 
     public ClusterModePorts {
         if (port < 1 || port > 65535 || externalPort < 1 || externalPort > 65535) {

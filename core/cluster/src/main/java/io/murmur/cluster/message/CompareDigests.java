@@ -3,6 +3,8 @@ package io.murmur.cluster.message;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 
 /**
@@ -13,8 +15,12 @@ import java.util.List;
  * @param epoch the epoch of the sender's ring
  * @param reads at most {@link #MAX_READS} reads
  */
-public record CompareDigests(long id, long epoch, long deadlineNanos, List<Read> reads)
-        implements PeerMessage, Message.Request {
+@Wire(36)
+public record CompareDigests(
+        long id,
+        long epoch,
+        long deadlineNanos,
+        @Size(CompareDigests.MAX_READS) List<Read> reads) implements PeerMessage, Message.Request {
 
     /** Maximum batch size, limited by the width of the reply's bit masks. */
     public static final int MAX_READS = Long.SIZE;

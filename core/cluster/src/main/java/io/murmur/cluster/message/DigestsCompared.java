@@ -2,6 +2,9 @@ package io.murmur.cluster.message;
 
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,12 +16,16 @@ import org.jspecify.annotations.Nullable;
  * @param others the reads that get individual replies
  * @param times the change times of the matching reads, in order; null before cluster version 6
  */
+@Wire({DigestsCompared.TYPE_PLAIN, DigestsCompared.TYPE_WITH_TIMES})
 public record DigestsCompared(
         long id,
         long epoch,
-        long matching,
-        long others,
-        @Nullable ChangeTimes times) implements PeerMessage, Message.Reply {
+        @Fixed long matching,
+        @Fixed long others,
+        @As("times of matches") @Nullable ChangeTimes times)
+        implements PeerMessage, Message.Reply {
+    public static final int TYPE_PLAIN = 49;
+    public static final int TYPE_WITH_TIMES = 126;
 
     /** Creates a reply without change times. */
     public DigestsCompared(long id, long epoch, long matching, long others) {
@@ -33,5 +40,10 @@ public record DigestsCompared(
     @Override
     public int sinceVersion() {
         return times == null ? ClusterVersion.V5 : ClusterVersion.V6;
+    }
+
+    /** Returns the code of the wire format that this message needs. */
+    public int typeCode() {
+        return times == null ? TYPE_PLAIN : TYPE_WITH_TIMES;
     }
 }

@@ -1,5 +1,8 @@
 package io.murmur.cluster.message;
 
+import io.murmur.model.Slots;
+import io.murmur.protocol.schema.Wire.Max;
+
 /**
  * Load statistics that a node gossips periodically, for display only.
  *
@@ -10,7 +13,11 @@ package io.murmur.cluster.message;
  * @param partitionsCaughtUp the number of partitions already streamed in the current ring change
  */
 public record EndpointLoad(
-        long storedBytes, long requestsPerSecond, long p99Micros, long hints, int partitionsCaughtUp) {
+        long storedBytes,
+        long requestsPerSecond,
+        long p99Micros,
+        long hints,
+        @Max(Slots.COUNT) int partitionsCaughtUp) {
 
     public static final EndpointLoad NONE = new EndpointLoad(0, 0, 0, 0, 0);
 

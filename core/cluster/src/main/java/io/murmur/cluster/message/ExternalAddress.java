@@ -1,6 +1,9 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
+
 import io.murmur.model.ring.Member;
+import io.murmur.protocol.schema.Wire.Max;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -11,7 +14,11 @@ import java.nio.charset.StandardCharsets;
  * @param respPort the Redis port, or 0 if it equals the listening port
  * @param httpPort the HTTP port, or 0 if it is not published
  */
-public record ExternalAddress(String host, int port, int respPort, int httpPort) {
+public record ExternalAddress(
+        @Max(Member.MAX_TEXT_BYTES) String host,
+        @Max(MAX_PORT) int port,
+        @Max(MAX_PORT) int respPort,
+        @Max(MAX_PORT) int httpPort) {
 
     public ExternalAddress {
         if (host.getBytes(StandardCharsets.UTF_8).length > Member.MAX_TEXT_BYTES) {

@@ -5,6 +5,7 @@ import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param cell the value or tombstone to write, whose version is ignored; null for a read
  * @param origin the id of the write, with which the sender can safely run it again; null for a read
  */
+@Wire(97)
 public record ForwardedOperation(
         long id,
         long epoch,

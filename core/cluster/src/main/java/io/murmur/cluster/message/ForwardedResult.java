@@ -4,6 +4,8 @@ import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param value the value or tombstone that was read; null for a write
  * @param holders the number of replicas that hold the cell
  */
+@Wire(98)
 public record ForwardedResult(
         long id,
         long epoch,
         @Nullable Version version,
         @Nullable Cell value,
-        int holders) implements PeerMessage, Message.Reply {
+        @As("byte") int holders) implements PeerMessage, Message.Reply {
     @Override
     public int sinceVersion() {
         return ClusterVersion.V6;

@@ -1,6 +1,8 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.NodeId;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 
 /**
@@ -16,7 +18,8 @@ public sealed interface GossipMessage extends PeerMessage {
     int MAX_ENTRIES = 10_000;
 
     /** Starts a gossip round with as many of the sender's digests as fit. */
-    record Syn(long id, List<EndpointDigest> digests) implements GossipMessage {}
+    @Wire(60)
+    record Syn(long id, @Size(MAX_ENTRIES) List<EndpointDigest> digests) implements GossipMessage {}
 
     /**
      * The reply to a {@link Syn}.
@@ -25,7 +28,12 @@ public sealed interface GossipMessage extends PeerMessage {
      * @param requests the nodes whose states the sender needs
      * @param states the states that changed since the digests in the {@link Syn}
      */
-    record Ack(long id, List<EndpointDigest> digests, List<NodeId> requests, List<EndpointState> states)
+    @Wire(61)
+    record Ack(
+            long id,
+            @Size(MAX_ENTRIES) List<EndpointDigest> digests,
+            @Size(MAX_ENTRIES) List<NodeId> requests,
+            @Size(MAX_ENTRIES) List<EndpointState> states)
             implements GossipMessage {}
 
     /**
@@ -35,14 +43,21 @@ public sealed interface GossipMessage extends PeerMessage {
      * @param requests the nodes whose states the sender needs
      * @param states the requested states
      */
-    record Ack2(long id, List<NodeId> requests, List<EndpointState> states) implements GossipMessage {}
+    @Wire(62)
+    record Ack2(
+            long id,
+            @Size(MAX_ENTRIES) List<NodeId> requests,
+            @Size(MAX_ENTRIES) List<EndpointState> states) implements GossipMessage {}
 
     /** Probes whether the receiver is alive. */
+    @Wire(63)
     record Ping(long id) implements GossipMessage {}
 
     /** Asks the receiver to ping an unresponsive node on the sender's behalf. */
+    @Wire(64)
     record PingRequest(long id, NodeId target) implements GossipMessage {}
 
     /** The reply to a {@link Ping} or {@link PingRequest}. Carries the probed node's digest with a new heartbeat. */
+    @Wire(65)
     record Pong(long id, EndpointDigest digest) implements GossipMessage {}
 }

@@ -1,5 +1,9 @@
 package io.murmur.cluster.message;
 
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Truncated;
+
 /** A message with which a node collects diagnostic data, such as the hot keys, from the other nodes. */
 public sealed interface InspectMessage extends PeerMessage {
 
@@ -13,12 +17,15 @@ public sealed interface InspectMessage extends PeerMessage {
     int MAX_REASON_BYTES = 512;
 
     /** Asks for the receiver's answer to the query with this name. */
-    record Query(long id, String name) implements InspectMessage {}
+    @Wire(117)
+    record Query(long id, @Max(MAX_NAME_BYTES) String name) implements InspectMessage {}
 
     /** Returns the answer as JSON. Readers ignore unknown properties, so an answer can grow without a new format. */
     @SuppressWarnings("ArrayRecordComponent")
-    record Answer(long id, byte[] json) implements InspectMessage {}
+    @Wire(118)
+    record Answer(long id, @Max(MAX_ANSWER_BYTES) byte[] json) implements InspectMessage {}
 
     /** Reports why the receiver has no answer. */
-    record Failed(long id, String reason) implements InspectMessage {}
+    @Wire(119)
+    record Failed(long id, @Truncated(MAX_REASON_BYTES) String reason) implements InspectMessage {}
 }

@@ -7,6 +7,9 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -23,6 +26,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *     The coordinator restamps its write above this version, so that clock skew cannot make a write lose to one
      *     that was acknowledged before it started (invariants 2 and 6).
      */
+    @Wire(40)
     record WriteReply(long id, long epoch, @Nullable Version superseding) implements PeerReply {}
 
     /**
@@ -32,9 +36,11 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * @param version the restamped version with which the write arrived earlier, and which the coordinator must
      *     continue to use; null if the replica no longer knows whether the write preceded the newer cell
      */
+    @Wire(48)
     record DuplicateWrite(long id, long epoch, @Nullable Version version) implements PeerReply {}
 
     /** Acknowledges that a hint is durable. */
+    @Wire(44)
     record HintStored(long id, long epoch) implements PeerReply {}
 
     /**
@@ -42,6 +48,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param settledState whether a concurrent atomic operation may have missed the cell
      */
+    @Wire(41)
     record ReadReply(
             long id,
             long epoch,
@@ -86,6 +93,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param settledState see {@link ReadReply}
      */
+    @Wire(42)
     record DigestReply(
             long id,
             long epoch,
@@ -119,6 +127,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * @param forgotten the queried operations whose outcome the replica no longer knows
      * @param history evidence about retried operations and in-doubt proposals from before the last plain write
      */
+    @Wire(45)
     record Promised(
             long id,
             long epoch,
@@ -163,7 +172,10 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * @param plainWrites the known plain writes and clears among the replica's cell and the parents in {@link
      *     Promised#links}
      */
-    record AcknowledgedCells(List<CellId> settled, List<CellId> uncertain, List<CellId> plainWrites) {}
+    record AcknowledgedCells(
+            @Size(MAX_LINKS) List<CellId> settled,
+            @Size(MAX_LINKS) List<CellId> uncertain,
+            @Size(MAX_LINKS) List<CellId> plainWrites) {}
 
     /**
      * States that a replica has received no cell with a version lower than {@code below} that may contain the operation
@@ -172,6 +184,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     record NotApplied(Version name, Version below) {}
 
     /** Acknowledges an Accept: the cell and the piggybacked promise are durable. */
+    @Wire(46)
     record Accepted(long id, long epoch) implements PeerReply {}
 
     /**
@@ -183,6 +196,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *     a conditional proposal
      * @param isReserved whether the replica holds transactions back for the proposer, which should not back off
      */
+    @Wire(47)
     record BallotRejected(long id, long epoch, Version version, boolean isReserved) implements PeerReply {
 
         /** Creates a rejection without a reservation. */
@@ -220,7 +234,10 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * @param hasFullResult whether {@code value} is the complete result; false if the result was omitted or evicted
      * @param value the operation's result, or null if there is none
      */
-    record AppliedOperation(Version name, boolean hasFullResult, byte @Nullable [] value) {
+    record AppliedOperation(
+            Version name,
+            boolean hasFullResult,
+            @Max(MAX_RESULT_BYTES) byte @Nullable [] value) {
 
         /** Returns the size of the result, in bytes. */
         public int resultBytes() {
@@ -267,5 +284,6 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     int MAX_LINKS = 256;
 
     /** Reports that the replica rejected the request. */
+    @Wire(43)
     record Refused(long id, long epoch, Failure failure) implements PeerReply {}
 }

@@ -9,6 +9,9 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +37,15 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * @param origin identifies the client's put or delete even after restamping; null if the cell is copied from
      *     another replica
      */
+    @Wire(30)
     record Write(
             long id,
             long epoch,
             long deadlineNanos,
             Key key,
             Cell cell,
-            @Nullable IdempotencyKey origin) implements Store {
+            @As("origin of cell") @Nullable IdempotencyKey origin)
+            implements Store {
 
         /** Creates a write that copies a cell from another replica. */
         public Write(long id, long epoch, long deadlineNanos, Key key, Cell cell) {
@@ -59,9 +64,11 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      *
      * @param target the unreachable replica
      */
+    @Wire(33)
     record Hint(long id, long epoch, long deadlineNanos, NodeId target, Key key, Cell cell) implements PeerRequest {}
 
     /** Reads a key's cell. */
+    @Wire(31)
     record Read(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess) implements PeerRequest {
 
         /** Creates a read that {@linkplain ClientRequest.GetAll#countsAsAccess counts as an access}. */
@@ -71,6 +78,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
     }
 
     /** Reads only a cell's digest, while another replica supplies the cell (Cassandra's digest read). */
+    @Wire(32)
     record ReadDigest(long id, long epoch, long deadlineNanos, Key key, boolean countsAsAccess) implements PeerRequest {
 
         /** Creates a read that {@linkplain ClientRequest.GetAll#countsAsAccess counts as an access}. */
@@ -90,6 +98,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * @param priority asks the replica to reserve the key for the sender, which keeps losing conflicts; null for no
      *     reservation. It is the first ballot that lost, and the lowest is served first.
      */
+    @Wire({Prepare.TYPE_PLAIN, Prepare.TYPE_WITH_PRIORITY})
     record Prepare(
             long id,
             long epoch,
@@ -97,9 +106,11 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             Key key,
             Version ballot,
             @Nullable Version since,
-            List<IdempotencyKey> operations,
-            @Nullable Version priority)
+            @Size(MAX_OPERATIONS) List<IdempotencyKey> operations,
+            @As("priority") @Nullable Version priority)
             implements PeerRequest {
+        public static final int TYPE_PLAIN = 34;
+        public static final int TYPE_WITH_PRIORITY = 29;
 
         /** Creates a Prepare that asks for no reservation. */
         public Prepare(
@@ -125,6 +136,11 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
                     .max()
                     .orElse(ClusterVersion.V5);
         }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            return priority == null ? TYPE_PLAIN : TYPE_WITH_PRIORITY;
+        }
     }
 
     /** Maximum number of operations queried by one {@link Prepare} or applied in one cell. */
@@ -142,6 +158,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      * @param isBlind whether the proposal has only puts and deletes. The replica then uses the durability of the cache,
      *     and compares only the version of the basis, which may be an upper bound.
      */
+    @Wire({Accept.TYPE_PLAIN, Accept.TYPE_CONDITIONAL, Accept.TYPE_BLIND})
     record Accept(
             long id,
             long epoch,
@@ -153,6 +170,10 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             @Nullable Digest basis,
             boolean isBlind)
             implements Store {
+        public static final int TYPE_PLAIN = 35;
+        public static final int TYPE_CONDITIONAL = 39;
+        public static final int TYPE_BLIND = 99;
+
         /** Creates a request whose cell may depend on the previous value. */
         public Accept(
                 long id,
@@ -186,6 +207,14 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         @Override
         public int sinceVersion() {
             return isBlind ? ClusterVersion.V6 : ClusterVersion.V5;
+        }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            if (isBlind) {
+                return TYPE_BLIND;
+            }
+            return basis == null ? TYPE_PLAIN : TYPE_CONDITIONAL;
         }
     }
 }

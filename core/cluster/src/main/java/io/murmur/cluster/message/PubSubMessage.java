@@ -1,6 +1,7 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Key;
+import io.murmur.protocol.schema.Wire;
 import java.util.List;
 
 /**
@@ -18,11 +19,19 @@ public sealed interface PubSubMessage extends PeerMessage {
      *
      * @param acknowledged the offset of the last {@link Ack}; a receiver that does not know the stream yet starts there
      */
+    @Wire({Data.TYPE_PLAIN, Data.TYPE_WITH_ORIGIN})
     record Data(long id, long offset, long acknowledged, Publication publication) implements PubSubMessage {
+        public static final int TYPE_PLAIN = 100;
+        public static final int TYPE_WITH_ORIGIN = 106;
 
         @Override
         public List<Key> orderingKeys() {
             return ORDERING_KEYS;
+        }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            return publication.origin() == null ? TYPE_PLAIN : TYPE_WITH_ORIGIN;
         }
     }
 
@@ -32,6 +41,7 @@ public sealed interface PubSubMessage extends PeerMessage {
      * @param acknowledged as in {@link Data}
      * @param isLast whether the sender is stopping and has nothing more to send
      */
+    @Wire(101)
     record Heartbeat(long id, long offset, long acknowledged, boolean isLast) implements PubSubMessage {
         @Override
         public List<Key> orderingKeys() {
@@ -40,5 +50,6 @@ public sealed interface PubSubMessage extends PeerMessage {
     }
 
     /** Echoes a {@link Heartbeat} after the receiver has processed everything before it. */
+    @Wire(102)
     record Ack(long id, long offset, boolean isLast) implements PubSubMessage {}
 }

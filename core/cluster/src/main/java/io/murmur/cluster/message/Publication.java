@@ -1,8 +1,11 @@
 package io.murmur.cluster.message;
 
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.protocol.pubsub.MessageOrigin;
 import io.murmur.protocol.pubsub.TopicMessage;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Max;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param origin null unless a Java client has published it, or has made the write that it reports
  */
 public record Publication(
-        String cache,
-        String source,
+        @Max(CacheSettings.MAX_NAME_LENGTH) String cache,
+        @Max(CacheSettings.MAX_NAME_LENGTH) String source,
         boolean isSharded,
-        byte[] channel,
-        byte[] content,
-        @Nullable MessageOrigin origin) {
+        @Max(TopicMessage.MAX_CHANNEL_BYTES) byte[] channel,
+        @Max(Limits.VALUE_CEILING_BYTES) byte[] content,
+        @As("publisher") @Nullable MessageOrigin origin) {
 
     private static final int OVERHEAD_BYTES = 128;
 

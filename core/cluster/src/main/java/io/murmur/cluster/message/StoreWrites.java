@@ -3,6 +3,7 @@ package io.murmur.cluster.message;
 import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
 import java.util.List;
 
 /**
@@ -14,6 +15,7 @@ import java.util.List;
  * @param writes at most {@link PeerCalls#MAX_PARTS} writes, with {@linkplain PeerCalls#partId part ids} derived from
  *     {@code id}
  */
+@Wire(37)
 public record StoreWrites(long id, long epoch, long deadlineNanos, List<PeerRequest.Store> writes)
         implements PeerMessage, Message.Request {
 

@@ -1,14 +1,22 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_ELEMENTS;
+
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
+import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,7 +27,9 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * The reply to Page and Cells requests, in key order. If {@code more} is true, the list is not empty and further
      * entries may follow.
      */
-    record Entries(long id, long epoch, List<KeyedCell> entries, boolean more) implements SyncReply {}
+    @Wire(80)
+    record Entries(long id, long epoch, @Size(MAX_ELEMENTS) List<KeyedCell> entries, boolean more)
+            implements SyncReply {}
 
     /**
      * The digest of each slot of the requested partition, in slot order.
@@ -28,29 +38,56 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * @param timestamp an upper bound on the ballots that the replica has promised
      *     ({@link io.murmur.cluster.PaxosPromises})
      */
-    record SlotDigestsReply(long id, long epoch, long purgeBoundaryMillis, long timestamp, List<SlotDigest> digests)
+    @Wire(81)
+    record SlotDigestsReply(
+            long id,
+            long epoch,
+            @Fixed long purgeBoundaryMillis,
+            @Fixed long timestamp,
+            @Size(Slots.COUNT) List<SlotDigest> digests)
             implements SyncReply {}
 
     /** The digest of each leaf of the requested slot, in leaf order. */
-    record LeafDigestsReply(long id, long epoch, List<SlotDigest> digests) implements SyncReply {}
+    @Wire(87)
+    record LeafDigestsReply(
+            long id, long epoch, @Size(Slots.COUNT) List<SlotDigest> digests) implements SyncReply {}
 
     /**
      * Lists the partitions whose Merkle roots match and those whose roots differ. Unlisted partitions belong to another
      * shard of the replica and must be requested separately.
      */
-    record RootsReply(long id, long epoch, List<Integer> equal, List<Integer> different) implements SyncReply {}
+    @Wire(86)
+    record RootsReply(
+            long id,
+            long epoch,
+
+            @Size(SyncRequest.MAX_PARTITIONS) @Max(Slots.COUNT - 1)
+            List<Integer> equal,
+
+            @Size(SyncRequest.MAX_PARTITIONS) @Max(Slots.COUNT - 1)
+            List<Integer> different)
+            implements SyncReply {}
 
     /** Acknowledges a Push: all cells, or newer ones, are durable. */
+    @Wire(84)
     record PushAck(long id, long epoch) implements SyncReply {}
 
     /**
      * Acknowledges a Purge for the listed partitions. Unlisted partitions belong to another shard of the replica and
      * must be sent separately.
      */
-    record Purged(long id, long epoch, List<Integer> partitions) implements SyncReply {}
+    @Wire(85)
+    record Purged(
+            long id,
+            long epoch,
+
+            @Size(SyncRequest.MAX_PARTITIONS) @Max(Slots.COUNT - 1)
+            List<Integer> partitions) implements SyncReply {}
 
     /** The keys and digests of the requested leaves, in key order. See {@link Entries} for {@code more}. */
-    record SlotVersionsReply(long id, long epoch, List<KeyDigest> keys, boolean more) implements SyncReply {}
+    @Wire(82)
+    record SlotVersionsReply(
+            long id, long epoch, @Size(MAX_ELEMENTS) List<KeyDigest> keys, boolean more) implements SyncReply {}
 
     /**
      * One shard's reply to a {@link SyncRequest.KeysRequest}. It covers the first of the requested partitions that
@@ -84,12 +121,26 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * @param cleared for each covered partition, the version of the replica's range tombstone, which also hides cells
      *     of other replicas; empty if the cache was never cleared
      */
-    record HeadsReply(long id, long epoch, Shard shard, List<Optional<Version>> cleared, List<Head> heads, boolean more)
+    @Wire({HeadsReply.TYPE_PLAIN, HeadsReply.TYPE_EXTENDED})
+    record HeadsReply(
+            long id,
+            long epoch,
+            Shard shard,
+            @As("version of each partition") List<Optional<Version>> cleared,
+            @Size(SyncRequest.MAX_HEADS) List<Head> heads,
+            boolean more)
             implements KeysReply {
+        public static final int TYPE_PLAIN = 88;
+        public static final int TYPE_EXTENDED = 124;
 
         @Override
         public int covered() {
             return cleared.size();
+        }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            return shard.equals(Shard.ONLY) && covered() == 1 ? TYPE_PLAIN : TYPE_EXTENDED;
         }
     }
 
@@ -99,11 +150,23 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * @param live the keys of each covered partition; empty if they must be listed, because some are locked or have
      *     tags, or too many need a scan
      */
-    record KeysCounted(long id, long epoch, Shard shard, List<Optional<KeySetDigest>> live) implements KeysReply {
+    @Wire({KeysCounted.TYPE_PLAIN, KeysCounted.TYPE_EXTENDED})
+    record KeysCounted(
+            long id,
+            long epoch,
+            Shard shard,
+            @As("digest of each partition") List<Optional<KeySetDigest>> live) implements KeysReply {
+        public static final int TYPE_PLAIN = 89;
+        public static final int TYPE_EXTENDED = 125;
 
         @Override
         public int covered() {
             return live.size();
+        }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            return shard.equals(Shard.ONLY) && covered() == 1 ? TYPE_PLAIN : TYPE_EXTENDED;
         }
     }
 
@@ -112,9 +175,10 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      *
      * @param sum the wrapping sum of each key's {@link io.murmur.model.KeyHash}
      */
-    record KeySetDigest(long count, long sum) {}
+    record KeySetDigest(long count, @Fixed long sum) {}
 
     /** Reports that the replica rejected the request. */
+    @Wire(83)
     record Refused(long id, long epoch, Failure failure) implements SyncReply {}
 
     /**
@@ -125,7 +189,8 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * @param entries the number of entries, including tombstones and expired values
      * @param bytes the approximate transfer size; used for cost estimates, not for comparison
      */
-    record SlotDigest(long sum, long entries, long bytes) {
+    record SlotDigest(
+            @Fixed long sum, @Fixed long entries, @Fixed long bytes) {
         public static final SlotDigest EMPTY = new SlotDigest(0, 0, 0);
     }
 
@@ -137,7 +202,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
      * @param needsRead whether the cell is a transaction's lock or has tags, so that only a read shows whether the
      *     key has a value
      */
-    record Head(Key key, Version version, long liveUntilMillis, boolean needsRead) {
+    record Head(Key key, Version version, @Fixed long liveUntilMillis, boolean needsRead) {
 
         public static Head of(KeyedCell entry) {
             if (entry.cell() instanceof Cell.Live live) {

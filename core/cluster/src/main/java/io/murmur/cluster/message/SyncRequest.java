@@ -3,8 +3,16 @@ package io.murmur.cluster.message;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
+import io.murmur.model.Slots;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
+import io.murmur.protocol.wire.MessageCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,22 +38,26 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     /** Base-2 logarithm of the maximum number of Merkle leaves per slot. */
     int MAX_LEAF_BITS = 12;
 
+    /** Maximum number of leaves of a slot. */
+    int MAX_LEAVES = 1 << MAX_LEAF_BITS;
+
     int partition();
 
     /**
      * Requests the next entries of the slots {@code firstSlot..lastSlot} in key order, including tombstones and expired
      * values.
      */
+    @Wire(70)
     record NextEntries(
             long id,
             long epoch,
             long deadlineNanos,
-            int partition,
-            int minReplicas,
-            int firstSlot,
-            int lastSlot,
+            @Max(Slots.COUNT - 1) int partition,
+            @Max(Ring.MAX_REPLICAS) int minReplicas,
+            @Max(Slots.COUNT - 1) int firstSlot,
+            @Max(Slots.COUNT - 1) int lastSlot,
             @Nullable Key after,
-            int maxBytes)
+            @Max(MessageCodec.MAX_BODY_BYTES) int maxBytes)
             implements SyncRequest {}
 
     /**
@@ -55,7 +67,14 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      * @param roots the sender's roots, 1 to {@link #MAX_PARTITIONS}; the first determines the shard that handles the
      *     request
      */
-    record Roots(long id, long epoch, long deadlineNanos, int minReplicas, List<Root> roots) implements SyncRequest {
+    @Wire(76)
+    record Roots(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Max(Ring.MAX_REPLICAS) int minReplicas,
+            @Size(MAX_PARTITIONS) List<Root> roots)
+            implements SyncRequest {
         public Roots {
             checkCount(roots.size(), MAX_PARTITIONS);
         }
@@ -67,34 +86,62 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
     }
 
     /** The root of a partition's Merkle tree: the sum of its slot digests. */
-    record Root(int partition, long sum, long entries) {}
+    record Root(@Max(Slots.COUNT - 1) int partition, @Fixed long sum, long entries) {}
 
     /** Requests the digest of each slot of a partition. */
-    record SlotDigests(long id, long epoch, long deadlineNanos, int partition, int minReplicas)
+    @Wire(71)
+    record SlotDigests(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Max(Slots.COUNT - 1) int partition,
+            @Max(Ring.MAX_REPLICAS) int minReplicas)
             implements SyncRequest {}
 
     /** Requests the digests of a slot's {@code 2^leafBits} leaves. */
-    record LeafDigests(long id, long epoch, long deadlineNanos, int partition, int minReplicas, int slot, int leafBits)
+    @Wire(77)
+    record LeafDigests(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Max(Slots.COUNT - 1) int partition,
+            @Max(Ring.MAX_REPLICAS) int minReplicas,
+            @Max(Slots.COUNT - 1) int slot,
+            @Max(MAX_LEAF_BITS) int leafBits)
             implements SyncRequest {}
 
     /** Requests the keys and cell digests in the given leaves of a slot, starting after the key {@code after}. */
+    @Wire(72)
     record SlotVersions(
             long id,
             long epoch,
             long deadlineNanos,
-            int partition,
-            int minReplicas,
-            int slot,
-            int leafBits,
-            List<Integer> leaves,
+            @Max(Slots.COUNT - 1) int partition,
+            @Max(Ring.MAX_REPLICAS) int minReplicas,
+            @Max(Slots.COUNT - 1) int slot,
+            @Max(MAX_LEAF_BITS) int leafBits,
+            @Size(MAX_LEAVES) @Max(MAX_LEAVES - 1) List<Integer> leaves,
             @Nullable Key after)
             implements SyncRequest {}
 
     /** Requests the cells of at most {@link ClientRequest#MAX_BATCH} keys, which must be sorted. */
-    record Cells(long id, long epoch, long deadlineNanos, int partition, List<Key> keys) implements SyncRequest {}
+    @Wire(73)
+    record Cells(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Max(Slots.COUNT - 1) int partition,
+            @Size(ClientRequest.MAX_BATCH) List<Key> keys)
+            implements SyncRequest {}
 
     /** Writes cells to the replica, which replies when they are durable. */
-    record Push(long id, long epoch, long deadlineNanos, int partition, List<KeyedCell> entries)
+    @Wire(74)
+    record Push(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Max(Slots.COUNT - 1) int partition,
+            @Size(MAX_PUSHED) List<KeyedCell> entries)
             implements SyncRequest {
         public Push {
             checkCount(entries.size(), MAX_PUSHED);
@@ -110,7 +157,13 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      * @param partitions 1 to {@link #MAX_PARTITIONS} partitions; the first determines the shard that handles the
      *     request
      */
-    record Purge(long id, long epoch, long deadlineNanos, long purgeBoundaryMillis, List<Integer> partitions)
+    @Wire(75)
+    record Purge(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            @Fixed long purgeBoundaryMillis,
+            @Size(MAX_PARTITIONS) @Max(Slots.COUNT - 1) List<Integer> partitions)
             implements SyncRequest {
         public Purge {
             checkCount(partitions.size(), MAX_PARTITIONS);
@@ -159,21 +212,26 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *     {@linkplain io.murmur.cluster.PaxosPromises#fence fences} the cache, and lists only
      *     {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} entries, whatever their version
      */
+    @Wire({Heads.TYPE_PLAIN, Heads.TYPE_WITH_PATTERN, Heads.TYPE_EXTENDED})
     record Heads(
             long id,
             long epoch,
             long deadlineNanos,
-            List<Integer> partitions,
-            String cache,
-            int firstSlot,
-            int lastSlot,
+            @As("partition gaps") List<Integer> partitions,
+            @As("cache") String cache,
+            @Max(Slots.COUNT - 1) int firstSlot,
+            @Max(Slots.COUNT - 1) int lastSlot,
             @Nullable Key after,
-            int limit,
+            @Max(MAX_HEADS) int limit,
             long changedSinceMillis,
             byte @Nullable [] pattern,
             KeyKind kind,
             long cutoff)
             implements KeysRequest {
+        public static final int TYPE_PLAIN = 78;
+        public static final int TYPE_WITH_PATTERN = 68;
+        public static final int TYPE_EXTENDED = 69;
+
         // NullAway does not see the annotation of the array in a compact constructor.
         public Heads(
                 long id,
@@ -207,6 +265,14 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
             this.kind = kind;
             this.cutoff = cutoff;
         }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            if (partitions.size() != 1 || kind != KeyKind.ENTRY || cutoff != 0) {
+                return TYPE_EXTENDED;
+            }
+            return pattern == null ? TYPE_PLAIN : TYPE_WITH_PATTERN;
+        }
     }
 
     /**
@@ -214,16 +280,25 @@ public sealed interface SyncRequest extends PeerMessage, Message.Request {
      *
      * @param wallMillis the coordinator's time, which determines the expired values, in epoch milliseconds
      */
+    @Wire({CountKeys.TYPE_PLAIN, CountKeys.TYPE_EXTENDED})
     record CountKeys(
             long id,
             long epoch,
             long deadlineNanos,
-            List<Integer> partitions,
-            String cache,
-            int firstSlot,
-            int lastSlot,
-            long wallMillis)
-            implements KeysRequest {}
+            @As("partition gaps") List<Integer> partitions,
+            @As("cache") String cache,
+            @Max(Slots.COUNT - 1) int firstSlot,
+            @Max(Slots.COUNT - 1) int lastSlot,
+            @Fixed long wallMillis)
+            implements KeysRequest {
+        public static final int TYPE_PLAIN = 79;
+        public static final int TYPE_EXTENDED = 123;
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            return partitions.size() == 1 ? TYPE_PLAIN : TYPE_EXTENDED;
+        }
+    }
 
     private static void checkCount(int count, int limit) {
         if (count < 1 || count > limit) {

@@ -3,7 +3,13 @@ package io.murmur.cluster.message;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import io.murmur.model.Version;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +34,13 @@ public sealed interface TrackingMessage extends PeerMessage {
      * @param silent nodes that the sender assumes to be down; the replica leaves a gap in its report numbers if this
      *     list has changed, or if it has received a message from one of them
      */
-    record Track(long id, List<String> caches, Purpose purpose, long sequence, List<NodeId> silent)
+    @Wire(91)
+    record Track(
+            long id,
+            @Size(MAX_CACHES) @As("cache") List<String> caches,
+            Purpose purpose,
+            long sequence,
+            @Size(MAX_NODES) List<NodeId> silent)
             implements TrackingMessage {}
 
     /** Determines what a subscription reports in addition to written keys and clears. */
@@ -44,6 +56,12 @@ public sealed interface TrackingMessage extends PeerMessage {
     /** Maximum number of caches in one {@link Track}. */
     int MAX_CACHES = 1 << 12;
 
+    /** Maximum number of silent nodes in one {@link Track}. */
+    int MAX_NODES = 1 << 16;
+
+    /** Maximum number of shards. A shard index must fit in the low byte of a message id. */
+    int MAX_SHARDS = 256;
+
     /**
      * Reports the changes in one shard of a replica. Also acknowledges a {@link Track}, even if nothing has changed.
      *
@@ -55,14 +73,15 @@ public sealed interface TrackingMessage extends PeerMessage {
      * @param changes at most {@link #MAX_CHANGES} changes
      * @param expired at most {@link #MAX_CHANGES} expired keys; only one replica reports each key
      */
+    @Wire(92)
     record Changes(
             long id,
-            long stream,
-            int shard,
-            int shards,
+            @Fixed long stream,
+            @Max(MAX_SHARDS) int shard,
+            @Max(MAX_SHARDS) int shards,
             long number,
             List<Change> changes,
-            List<Key> expired,
+            @Size(MAX_CHANGES) List<Key> expired,
             AsOf asOf)
             implements TrackingMessage {
 
@@ -87,10 +106,13 @@ public sealed interface TrackingMessage extends PeerMessage {
      * @param staleSlots slots whose earlier reports may be stale, for example after a clear; at most
      *     {@link #MAX_CHANGES} ranges
      */
-    record AsOf(long sequence, long epoch, List<SlotRange> staleSlots) {}
+    record AsOf(
+            long sequence, long epoch, @Size(MAX_CHANGES) List<SlotRange> staleSlots) {}
 
     /** An inclusive range of slots. */
-    record SlotRange(int first, int last) {}
+    record SlotRange(
+            @Max(Slots.COUNT - 1) int first,
+            @Max(Slots.COUNT - 1) int last) {}
 
     /**
      * A key and the version of the cell that a replica has stored for it.
@@ -112,11 +134,13 @@ public sealed interface TrackingMessage extends PeerMessage {
      * @param checksum the checksum of its {@link io.murmur.model.Digest}
      * @param cell the cell, which only one replica sends; null from the others
      */
-    record StoredCell(int checksum, @Nullable Cell cell) {}
+    record StoredCell(@Fixed int checksum, @Nullable Cell cell) {}
 
     /** Asks a replica for a {@link KeyVersion} now, and after each change of the key in the next two seconds. */
+    @Wire(93)
     record Watch(Key key) implements TrackingMessage {}
 
     /** Reports the version that a replica stores for a watched key: {@link Version#ZERO} if it is absent or expired. */
+    @Wire(94)
     record KeyVersion(Key key, Version version) implements TrackingMessage {}
 }

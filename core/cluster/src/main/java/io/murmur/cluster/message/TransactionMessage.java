@@ -4,9 +4,14 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.Fixed;
+import io.murmur.protocol.schema.Wire.Max;
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +36,14 @@ public sealed interface TransactionMessage extends PeerMessage {
      * @param owner identifies the attempt as the owner of locks
      * @param priority the transaction's age, which it keeps in all attempts; older transactions get locks first
      */
+    @Wire(112)
     record Requests(
-            long id, long epoch, long deadlineNanos, Version owner, Version priority, List<PeerRequest> requests)
+            long id,
+            long epoch,
+            long deadlineNanos,
+            Version owner,
+            Version priority,
+            @Size(MAX_PARTS) List<PeerRequest> requests)
             implements TransactionMessage, Message.Request {
 
         @Override
@@ -51,7 +62,14 @@ public sealed interface TransactionMessage extends PeerMessage {
      *
      * @param slots a slot of each partition in which the attempt has keys on this replica
      */
-    record ChangeLocks(long id, long epoch, long deadlineNanos, Version owner, LockAction action, List<Integer> slots)
+    @Wire(113)
+    record ChangeLocks(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            Version owner,
+            LockAction action,
+            @Size(Slots.COUNT) @Max(Slots.COUNT - 1) List<Integer> slots)
             implements TransactionMessage, Message.Request {
 
         @Override
@@ -65,7 +83,13 @@ public sealed interface TransactionMessage extends PeerMessage {
      *
      * @param waiters the attempts that wait on this replica for no locks but those of the recipient
      */
-    record Replies(long id, long epoch, List<PeerReply> replies, Contention contention, List<Attempt> waiters)
+    @Wire(114)
+    record Replies(
+            long id,
+            long epoch,
+            @Size(MAX_PARTS) List<PeerReply> replies,
+            Contention contention,
+            @Size(MAX_WAITERS) List<Attempt> waiters)
             implements TransactionMessage, Message.Reply {
 
         public Replies(long id, long epoch, List<PeerReply> replies, Contention contention) {
@@ -87,17 +111,18 @@ public sealed interface TransactionMessage extends PeerMessage {
      * @param decisionKey the decision record that the recipient must use, with {@code transactionId}
      * @param waiters the attempts to which the recipient may pass everything on
      */
+    @Wire(115)
     record Transfer(
             long id,
             long epoch,
-            long senderId,
+            @Fixed long senderId,
             Version owner,
             Version priority,
             Consistency level,
             Key decisionKey,
             Version transactionId,
-            List<LockedKey> keys,
-            List<Attempt> waiters)
+            @Size(MAX_PARTS) List<LockedKey> keys,
+            @Size(MAX_WAITERS) List<Attempt> waiters)
             implements TransactionMessage, Message.Reply {}
 
     /**
@@ -105,7 +130,12 @@ public sealed interface TransactionMessage extends PeerMessage {
      *
      * @param holders the number of replicas that are known to have the commit decision
      */
-    record Progress(long id, long epoch, Status status, int holders) implements TransactionMessage, Message.Reply {}
+    @Wire(116)
+    record Progress(
+            long id,
+            long epoch,
+            Status status,
+            @Max(Integer.SIZE) int holders) implements TransactionMessage, Message.Reply {}
 
     /** The coordinator of an attempt, and the id of the attempt's messages. */
     record Attempt(NodeId node, long id) {}

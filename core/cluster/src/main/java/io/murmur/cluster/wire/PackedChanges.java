@@ -1,10 +1,14 @@
 package io.murmur.cluster.wire;
 
+import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Change;
+import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.wire.FieldCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.AbstractList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -23,14 +27,14 @@ public final class PackedChanges extends AbstractList<Change> {
             starts = Arrays.copyOf(starts, 2 * size);
         }
         starts[size++] = packed.size();
-        TrackingCodec.write(packed, change);
+        PeerFormat.writeTrackingMessageChange(packed, change);
         return true;
     }
 
     @Override
     public Change get(int index) {
         int start = starts[Objects.checkIndex(index, size)];
-        return TrackingCodec.readChange(new WireReader(packed.array(), start, packed.size()));
+        return PeerFormat.readTrackingMessageChange(new WireReader(packed.array(), start, packed.size()));
     }
 
     @Override
@@ -43,7 +47,18 @@ public final class PackedChanges extends AbstractList<Change> {
         return packed.size();
     }
 
-    void writeTo(WireWriter out) {
-        out.writeAll(packed);
+    /** Writes any list of changes. A packed one is copied without being decoded. */
+    static void write(WireWriter out, List<Change> changes) {
+        out.writeCount(changes.size(), TrackingMessage.MAX_CHANGES);
+        if (changes instanceof PackedChanges encoded) {
+            out.writeAll(encoded.packed);
+        } else {
+            changes.forEach(change -> PeerFormat.writeTrackingMessageChange(out, change));
+        }
+    }
+
+    @Wire.Reader
+    static List<Change> read(WireReader in) {
+        return FieldCodec.readList(in, TrackingMessage.MAX_CHANGES, PeerFormat::readTrackingMessageChange);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.protocol.Failure;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FailureTest {
@@ -35,11 +36,10 @@ class FailureTest {
 
     @Test
     void namesListCoversEveryFailureType() {
-        List<String> names = Messages.failuresByKind().values().stream()
-                .map(failures -> failures.sample().name())
+        List<String> names = Messages.kinds(Failure.class).stream()
+                .map(kind -> Messages.sample(kind, new Random(1)).name())
                 .toList();
 
-        assertThat(names).hasSize(Failure.class.getPermittedSubclasses().length);
         assertThat(names)
                 .filteredOn(name -> !name.equals("superseded"))
                 .containsExactlyInAnyOrderElementsOf(Failure.NAMES);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.cluster.message.GossipMessage;
-import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.MessageCodec;
 import io.murmur.protocol.wire.WireWriter;
@@ -22,23 +22,27 @@ class GossipCodecTest {
     private final MessageCodec codec = new PeerMessageCodec(new SettableClock(0, 0));
 
     @Provide
-    Arbitrary<Message> gossip() {
-        return Messages.any().filter(GossipMessage.class::isInstance);
+    Arbitrary<GossipMessage> gossip() {
+        return Messages.of(GossipMessage.class);
     }
 
     @Property(seed = "1", tries = 1000)
-    void computedFrameSizeMatchesEncodedSize(@ForAll("gossip") Message message) {
+    void computedFrameSizeMatchesEncodedSize(@ForAll("gossip") GossipMessage message) {
         WireWriter out = new WireWriter();
         codec.write(message, out);
 
-        assertThat(GossipCodec.frameBytes((GossipMessage) message)).isEqualTo(out.size());
+        assertThat(GossipCodec.frameBytes(message)).isEqualTo(out.size());
+        if (message instanceof GossipMessage.Pong pong) {
+            assertThat(GossipCodec.frameBytes(new GossipMessage.Ping(1)) + GossipCodec.digestBytes(pong.digest()))
+                    .isEqualTo(out.size());
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {GossipCodec.SYN, GossipCodec.ACK})
-    void rejectsEntryCountLargerThanBody(int type) {
+    @ValueSource(classes = {GossipMessage.Syn.class, GossipMessage.Ack.class})
+    void rejectsEntryCountLargerThanBody(Class<?> type) {
         WireWriter body = new WireWriter();
-        body.writeByte(type);
+        body.writeByte(typeCode(type));
         body.writeLong(1);
         body.writeVarint(GossipMessage.MAX_ENTRIES);
 
@@ -48,7 +52,7 @@ class GossipCodecTest {
     @Test
     void rejectsNegativeHeartbeat() {
         WireWriter body = new WireWriter();
-        body.writeByte(GossipCodec.PONG);
+        body.writeByte(typeCode(GossipMessage.Pong.class));
         body.writeLong(1);
         body.writeLong(2);
         body.writeLong(3);
@@ -61,5 +65,9 @@ class GossipCodecTest {
 
     private void assertMalformed(WireWriter body) {
         assertThatThrownBy(() -> codec.read(Frames.framed(body.toByteArray()))).isInstanceOf(MalformedException.class);
+    }
+
+    private static int typeCode(Class<?> type) {
+        return type.getAnnotation(Wire.class).value()[0];
     }
 }

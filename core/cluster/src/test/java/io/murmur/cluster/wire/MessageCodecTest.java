@@ -3,7 +3,6 @@ package io.murmur.cluster.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
@@ -32,10 +31,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Random;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
@@ -60,13 +57,14 @@ class MessageCodecTest {
     }
 
     @Test
-    void generatorCoversAllMessageAndFailureTypes() {
-        assertThat(names(Messages.byKind().keySet().stream()))
-                .isEqualTo(names(Stream.of(Handshake.class, ClientRequest.class, ClientReply.class, PeerMessage.class)
-                        .flatMap(MessageCodecTest::leaves)));
-        assertThat(names(Messages.failuresByKind().keySet().stream())).isEqualTo(names(leaves(Failure.class)));
-        assertThat(names(Messages.operationsByKind().keySet().stream()))
-                .isEqualTo(names(leaves(AtomicOperation.class)));
+    void roundTripsEveryKindOfMessageResultAndOperation() {
+        Random random = new Random(1);
+        Messages.kinds(Message.class).forEach(kind -> roundTripsMessage(Messages.sample(kind, random)));
+        Messages.kinds(ClientReply.Result.class)
+                .forEach(kind -> roundTripsMessage(new ClientReply.One(1, 1, Messages.sample(kind, random))));
+        for (Class<? extends AtomicOperation> kind : Messages.kinds(AtomicOperation.class)) {
+            roundTripsMessage(new ClientRequest.AtomicUpdate(1, 1, 0, Key.of("c", "k"), Messages.sample(kind, random)));
+        }
     }
 
     @Property(seed = "1", tries = 1000)
@@ -408,18 +406,5 @@ class MessageCodecTest {
 
     private static ClientRequest.Get get(long deadlineNanos) {
         return new ClientRequest.Get(1, 1, deadlineNanos, Key.of("c", "k"), null);
-    }
-
-    /** Returns the concrete classes of a sealed hierarchy. */
-    private static Stream<Class<?>> leaves(Class<?> family) {
-        return family.isSealed()
-                ? Stream.of(family.getPermittedSubclasses()).flatMap(MessageCodecTest::leaves)
-                : Stream.of(family);
-    }
-
-    private static Set<String> names(Stream<? extends Class<?>> classes) {
-        Set<String> names = new TreeSet<>();
-        classes.forEach(kind -> names.add(kind.getName()));
-        return names;
     }
 }

@@ -93,11 +93,12 @@ class ReleasedFormatsTest {
 
     private static List<Message> samples(int perType) {
         List<Message> samples = new ArrayList<>();
-        Messages.byKind()
-                .values()
-                .forEach(kind -> kind.generator(1000).stream(new Random(1))
-                        .limit(perType)
-                        .forEach(sample -> samples.add(CODEC.read(frame(sample.value())))));
+        for (Class<? extends Message> kind : Messages.kinds(Message.class)) {
+            Random random = new Random(1);
+            for (int i = 0; i < perType; i++) {
+                samples.add(CODEC.read(frame(Messages.sample(kind, random))));
+            }
+        }
         return samples;
     }
 

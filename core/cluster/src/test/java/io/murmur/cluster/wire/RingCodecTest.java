@@ -23,7 +23,7 @@ class RingCodecTest {
 
     @Provide
     Arbitrary<Ring> rings() {
-        return Messages.rings();
+        return Messages.of(Ring.class);
     }
 
     @Property(seed = "1")

@@ -1,5 +1,6 @@
 package io.murmur.protocol.pubsub;
 
+import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param origin null unless a Java client has published the message
  */
 public record Delivery(
-        List<Long> subscriptions,
+        @Size(ChannelFilter.MAX_COUNT) List<Long> subscriptions,
         @Nullable TopicMessage message,
         @Nullable MessageOrigin origin) {
 

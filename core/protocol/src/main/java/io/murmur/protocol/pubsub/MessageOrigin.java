@@ -1,5 +1,7 @@
 package io.murmur.protocol.pubsub;
 
+import io.murmur.protocol.schema.Wire.Fixed;
+
 /**
  * Identifies a message that a Java client has published, or a keyspace notification of its write. A retry has the same
  * origin.
@@ -7,4 +9,4 @@ package io.murmur.protocol.pubsub;
  * @param publisher identifies the client, or the write and its key
  * @param sequence the number of earlier messages of that publisher, on all channels
  */
-public record MessageOrigin(long publisher, long sequence) {}
+public record MessageOrigin(@Fixed long publisher, long sequence) {}

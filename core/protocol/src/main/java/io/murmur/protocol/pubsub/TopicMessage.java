@@ -1,11 +1,17 @@
 package io.murmur.protocol.pubsub;
 
+import io.murmur.model.Limits;
+import io.murmur.protocol.schema.Wire.Max;
+
 /**
  * A message on a channel. The arrays must not be modified.
  *
  * @param isSharded whether the channel is a shard channel, as used by {@code SPUBLISH}
  */
-public record TopicMessage(boolean isSharded, byte[] channel, byte[] content) {
+public record TopicMessage(
+        boolean isSharded,
+        @Max(TopicMessage.MAX_CHANNEL_BYTES) byte[] channel,
+        @Max(Limits.VALUE_CEILING_BYTES) byte[] content) {
 
     /** The longest channel name. The channel of a keyspace notification contains a key and may contain a field name. */
     public static final int MAX_CHANNEL_BYTES = 1 << 20;

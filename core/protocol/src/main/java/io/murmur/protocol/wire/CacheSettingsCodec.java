@@ -7,6 +7,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.schema.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,12 +79,13 @@ final class CacheSettingsCodec {
         }
     }
 
+    @Wire.Reader
     static CacheSettings read(WireReader in) {
         try {
             String name = CellCodec.readCache(in);
             int replicas = in.readCount(Ring.MAX_REPLICAS);
-            Consistency readLevel = level(in);
-            Consistency writeLevel = level(in);
+            Consistency readLevel = FieldCodec.readLevel(in);
+            Consistency writeLevel = FieldCodec.readLevel(in);
             Durability durability = byCode(DURABILITIES, in.readByte());
             long ttlMillis = in.readVarint();
             long maxBytes = in.readVarint();
@@ -97,14 +99,6 @@ final class CacheSettingsCodec {
         } catch (IllegalArgumentException e) {
             throw new MalformedException("invalid cache definition: " + e.getMessage());
         }
-    }
-
-    private static Consistency level(WireReader in) {
-        Consistency level = FieldCodec.readLevel(in);
-        if (level == null) {
-            throw new MalformedException("cache definition lacks a consistency level");
-        }
-        return level;
     }
 
     private static <T> T byCode(List<T> all, int code) {

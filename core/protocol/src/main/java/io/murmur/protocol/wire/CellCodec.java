@@ -9,6 +9,7 @@ import io.murmur.model.Limits;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.schema.Wire;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes versions, digests, keys and cells. Messages, the commit log and SSTables share this format. */
@@ -47,6 +48,7 @@ public final class CellCodec {
     }
 
     /** Reads and interns a node id, because millions of cell versions refer to the same few ids. */
+    @Wire.Reader
     public static NodeId readNode(WireReader in) {
         long high = in.readLong();
         long low = in.readLong();
@@ -65,6 +67,7 @@ public final class CellCodec {
         writeNode(out, version.node());
     }
 
+    @Wire.Reader
     public static Version readVersion(WireReader in) {
         return new Version(in.readLong(), readNode(in));
     }
@@ -74,6 +77,7 @@ public final class CellCodec {
         out.writeInt(digest.checksum());
     }
 
+    @Wire.Reader
     public static Digest readDigest(WireReader in) {
         return new Digest(readVersion(in), in.readInt());
     }
@@ -82,6 +86,7 @@ public final class CellCodec {
         out.writeText(name, MAX_CACHE_BYTES);
     }
 
+    @Wire.Reader("cache")
     public static String readCache(WireReader in) {
         return internCacheName(in.readText(MAX_CACHE_BYTES));
     }
@@ -92,6 +97,7 @@ public final class CellCodec {
         out.writeRaw(key.bytes());
     }
 
+    @Wire.Reader
     public static Key readKey(WireReader in) {
         String cache = readCache(in);
         int header = in.readCount(MAX_KEY_HEADER);
@@ -118,17 +124,6 @@ public final class CellCodec {
         String interned = read.intern();
         RECENT_NAMES[index] = interned;
         return interned;
-    }
-
-    public static void writeOptionalKey(WireWriter out, @Nullable Key key) {
-        FieldCodec.writeBoolean(out, key != null);
-        if (key != null) {
-            writeKey(out, key);
-        }
-    }
-
-    public static @Nullable Key readOptionalKey(WireReader in) {
-        return in.readBoolean() ? readKey(in) : null;
     }
 
     public static void writeCell(WireWriter out, @Nullable Cell cell) {
@@ -173,6 +168,7 @@ public final class CellCodec {
     }
 
     /** Reads a cell, treating an absent cell as malformed. */
+    @Wire.Reader
     public static Cell readCell(WireReader in) {
         Cell cell = readOptionalCell(in);
         if (cell == null) {
@@ -181,6 +177,7 @@ public final class CellCodec {
         return cell;
     }
 
+    @Wire.Reader
     public static @Nullable Cell readOptionalCell(WireReader in) {
         int tag = in.readByte();
         return tag == ABSENT ? null : readCellAfter(tag, in);
@@ -224,6 +221,7 @@ public final class CellCodec {
         out.writeBytes(value.bytes(), Limits.VALUE_CEILING_BYTES);
     }
 
+    @Wire.Reader
     public static TypedValue readValue(WireReader in) {
         return new TypedValue(readKind(in), in.readBytes(Limits.VALUE_CEILING_BYTES));
     }

@@ -9,10 +9,10 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ClientRequest.Commit;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.ClientRequest.OneKey;
-import io.murmur.protocol.ClientRequest.Preview;
 import io.murmur.protocol.ClientRequest.Step;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation.Opcode;
+import io.murmur.protocol.schema.Wire;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the requests of a client's transaction. Their operations are encoded as ordinary requests. */
 public final class CommitCodec {
-
-    /** The size of a SHA-256 hash. A shorter result is its own fingerprint. */
-    private static final int HASH_BYTES = 32;
 
     private CommitCodec() {}
 
@@ -40,9 +37,9 @@ public final class CommitCodec {
             FieldCodec.writeBoolean(out, changed.applied());
             writeVisible(out, changed.value());
         } else if (result instanceof Elements elements) {
-            ViewCodec.write(out, elements.withEffect(Elements.KeyEffect.NONE));
+            ClientFormat.writeClientReplyElements(out, elements.withEffect(Elements.KeyEffect.NONE));
         }
-        if (out.size() < HASH_BYTES) {
+        if (out.size() < Step.MAX_FINGERPRINT_BYTES) {
             return out.toByteArray();
         }
         try {
@@ -73,73 +70,52 @@ public final class CommitCodec {
         }
     }
 
-    /** Encodes one step as a {@link Commit} does. */
-    public static void writeStep(WireWriter out, Step step) {
-        ClientCodec.write(out, step.request(), HeaderCodec.NESTED);
-        byte[] expected = step.expected();
-        FieldCodec.writeBoolean(out, expected != null);
-        if (expected != null) {
-            out.writeBytes(expected, HASH_BYTES);
-        }
+    static void writeOperation(WireWriter out, OneKey request) {
+        ClientFormat.writeClientRequestOneKey(out, request, HeaderCodec.NESTED);
     }
 
-    /** Decodes the output of {@link #writeStep}. */
-    public static Step readStep(WireReader in) {
-        return new Step(readOperation(in), in.readBoolean() ? in.readBytes(HASH_BYTES) : null);
+    @Wire.Reader("operation")
+    static OneKey readOperation(WireReader in) {
+        return ClientFormat.readClientRequestOneKey(in, HeaderCodec.NESTED);
     }
 
-    private static OneKey readOperation(WireReader in) {
-        int type = in.readByte();
-        if (!ClientCodec.isOneKeyRequest(type)) {
-            throw new MalformedException("a transaction cannot contain a message of type " + type);
-        }
-        HeaderCodec header = HeaderCodec.NESTED;
-        return (OneKey)
-                ClientCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
+    static void writeOperations(WireWriter out, List<OneKey> requests) {
+        FieldCodec.writeList(out, requests, Commit.MAX_STEPS, CommitCodec::writeOperation);
     }
 
-    static void write(WireWriter out, Commit commit, HeaderCodec header) {
-        out.writeCount(commit.steps().size(), Commit.MAX_STEPS);
-        commit.steps().forEach(step -> writeStep(out, step));
-        FieldCodec.writeLevel(out, commit.level());
-        CommitId id = commit.commitId();
-        FieldCodec.writeBoolean(out, id != null);
-        if (id != null) {
-            out.writeLong(id.session().getMostSignificantBits());
-            out.writeLong(id.session().getLeastSignificantBits());
-            out.writeVarint(id.sequence());
-        }
-        header.writeOrigin(out, commit.origin(), null);
-    }
-
-    static Commit readCommit(long id, long epoch, long deadline, WireReader in, HeaderCodec header) {
-        List<Step> steps = FieldCodec.readList(in, Commit.MAX_STEPS, CommitCodec::readStep);
-        Consistency level = FieldCodec.readLevel(in);
-        if (steps.isEmpty() || level == null || !level.isSerial()) {
-            throw new MalformedException("a commit needs at least one step, and a serial level");
-        }
-        CommitId commitId =
-                in.readBoolean() ? new CommitId(new UUID(in.readLong(), in.readLong()), in.readVarint()) : null;
-        IdempotencyKey origin = commitId == null ? header.readOrigin(in, null) : header.readOperation(in);
-        return new Commit(id, epoch, deadline, steps, level, commitId, origin);
-    }
-
-    static void write(WireWriter out, Preview preview) {
-        out.writeCount(preview.requests().size(), Commit.MAX_STEPS);
-        preview.requests().forEach(request -> ClientCodec.write(out, request, HeaderCodec.NESTED));
-        FieldCodec.writeLevel(out, preview.level());
-        out.writeLong(preview.copyId());
-        out.writeCount(preview.omittedWrites(), Commit.MAX_STEPS);
-    }
-
-    static Preview readPreview(long id, long epoch, long deadline, WireReader in) {
+    @Wire.Reader("operations on one key")
+    static List<OneKey> readOperations(WireReader in) {
         List<OneKey> requests = FieldCodec.readList(in, Commit.MAX_STEPS, CommitCodec::readOperation);
         if (requests.isEmpty()
                 || !requests.stream()
                         .allMatch(each -> each.key().equals(requests.get(0).key()))) {
             throw new MalformedException("a preview needs requests for exactly one key");
         }
-        return new Preview(
-                id, epoch, deadline, requests, FieldCodec.readLevel(in), in.readLong(), in.readCount(Commit.MAX_STEPS));
+        return requests;
+    }
+
+    static void writeUuid(WireWriter out, UUID id) {
+        out.writeLong(id.getMostSignificantBits());
+        out.writeLong(id.getLeastSignificantBits());
+    }
+
+    @Wire.Reader
+    static UUID readUuid(WireReader in) {
+        return new UUID(in.readLong(), in.readLong());
+    }
+
+    @Wire.Reader
+    static Commit readCommit(
+            long id,
+            long epoch,
+            long deadlineNanos,
+            List<Step> steps,
+            Consistency level,
+            @Nullable CommitId commitId,
+            @Nullable IdempotencyKey origin) {
+        if (steps.isEmpty() || !level.isSerial() || (commitId != null && origin == null)) {
+            throw new MalformedException("a commit needs a step, a serial level, and an origin if it has a commit id");
+        }
+        return new Commit(id, epoch, deadlineNanos, steps, level, commitId, origin);
     }
 }

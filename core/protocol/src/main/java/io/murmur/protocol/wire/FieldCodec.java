@@ -1,26 +1,19 @@
 package io.murmur.protocol.wire;
 
 import io.murmur.model.Consistency;
-import io.murmur.model.Limits;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.schema.Wire;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes fields that several message types share. */
 public final class FieldCodec {
-
-    /** Maximum length of a cluster, node or client name. */
-    static final int MAX_NAME_BYTES = 255;
-
-    /** Maximum length of human-readable text, such as an error message. */
-    public static final int MAX_DETAIL_BYTES = 4096;
-
-    /** Upper bound on replica counts, which cannot exceed the number of members. */
-    static final int MAX_OWNERS = RingCodec.MAX_MEMBERS;
 
     private static final int LEVEL_DEFAULT = 0;
     private static final int LEVEL_NAMED = 1;
@@ -41,14 +34,6 @@ public final class FieldCodec {
             Consistency.Named.LOCAL_SERIAL);
 
     private FieldCodec() {}
-
-    static void writeValue(WireWriter out, byte[] value) {
-        out.writeBytes(value, Limits.VALUE_CEILING_BYTES);
-    }
-
-    static byte[] readValue(WireReader in) {
-        return in.readBytes(Limits.VALUE_CEILING_BYTES);
-    }
 
     public static void writeBoolean(WireWriter out, boolean value) {
         out.writeByte(value ? 1 : 0);
@@ -78,7 +63,8 @@ public final class FieldCodec {
         }
     }
 
-    public static @Nullable Consistency readLevel(WireReader in) {
+    @Wire.Reader
+    public static @Nullable Consistency readOptionalLevel(WireReader in) {
         int code = in.readByte();
         if (code == LEVEL_DEFAULT) {
             return null;
@@ -94,6 +80,47 @@ public final class FieldCodec {
             throw new MalformedException("unknown level: " + code);
         }
         return NAMED_LEVELS.get(code - LEVEL_NAMED);
+    }
+
+    @Wire.Reader
+    public static Consistency readLevel(WireReader in) {
+        return required(readOptionalLevel(in), "consistency level");
+    }
+
+    public static void writeOrigin(WireWriter out, @Nullable IdempotencyKey origin, HeaderCodec header) {
+        header.writeOrigin(out, origin, null);
+    }
+
+    @Wire.Reader
+    public static @Nullable IdempotencyKey readOptionalOrigin(WireReader in, HeaderCodec header) {
+        return header.readOrigin(in, null);
+    }
+
+    @Wire.Reader
+    public static IdempotencyKey readOrigin(WireReader in, HeaderCodec header) {
+        return required(header.readOrigin(in, null), "origin");
+    }
+
+    private static <T> T required(@Nullable T value, String name) {
+        if (value == null) {
+            throw new MalformedException("required " + name + " is missing");
+        }
+        return value;
+    }
+
+    /** Returns the constant with an ordinal that was read from the input. */
+    public static <E extends Enum<E>> E constant(E[] all, long ordinal) {
+        if (ordinal < 0 || ordinal >= all.length) {
+            throw new MalformedException("unknown " + all[0].getDeclaringClass().getSimpleName() + ": " + ordinal);
+        }
+        return all[(int) ordinal];
+    }
+
+    public static <T> void writeList(WireWriter out, List<T> list, int maxCount, BiConsumer<WireWriter, T> writer) {
+        out.writeCount(list.size(), maxCount);
+        for (int i = 0; i < list.size(); i++) {
+            writer.accept(out, list.get(i));
+        }
     }
 
     public static <T> List<T> readList(WireReader in, int maxCount, Function<WireReader, T> elementReader) {
@@ -113,6 +140,7 @@ public final class FieldCodec {
         partitions.forEach(partition -> out.writeCount(partition, Slots.COUNT - 1));
     }
 
+    @Wire.Reader("partitions")
     static List<Integer> readPartitions(WireReader in) {
         List<Integer> partitions = readList(in, Slots.COUNT, element -> element.readCount(Slots.COUNT - 1));
         for (int i = 1; i < partitions.size(); i++) {
@@ -128,6 +156,7 @@ public final class FieldCodec {
         out.writeVarint(versions.newest());
     }
 
+    @Wire.Reader
     public static VersionRange readVersions(WireReader in) {
         try {
             return new VersionRange(in.readCount(Integer.MAX_VALUE), in.readCount(Integer.MAX_VALUE));

@@ -3,12 +3,11 @@ package io.murmur.protocol.wire;
 import io.murmur.model.Clock;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
-import io.murmur.protocol.Message;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes request and reply headers, and write origins. Times are transmitted relative to the current time,
+ * Encodes and decodes deadlines and write origins. Times are transmitted relative to the current time,
  * because monotonic clocks of different machines cannot be compared.
  */
 public final class HeaderCodec {
@@ -92,30 +91,12 @@ public final class HeaderCodec {
         return new IdempotencyKey(version, sinceNanos, isRetry, clientId, startMillis);
     }
 
-    public void writeRequest(WireWriter out, int type, Message.Request request) {
-        out.writeByte(type);
-        out.writeLong(request.id());
-        out.writeVarint(request.epoch());
-        long remainingMicros = (request.deadlineNanos() - nanos.getAsLong()) / 1000;
-        out.writeCount(clamped(remainingMicros), MAX_DURATION_MICROS);
-    }
-
-    public static void writeReply(WireWriter out, int type, Message.Reply reply) {
-        out.writeByte(type);
-        out.writeLong(reply.id());
-        out.writeVarint(reply.epoch());
+    public void writeDeadline(WireWriter out, long deadlineNanos) {
+        out.writeCount(clamped((deadlineNanos - nanos.getAsLong()) / 1000), MAX_DURATION_MICROS);
     }
 
     public long readDeadline(WireReader in) {
         return nanos.getAsLong() + in.readCount(MAX_DURATION_MICROS) * 1000L;
-    }
-
-    public IdempotencyKey readOperation(WireReader in) {
-        IdempotencyKey operation = readOrigin(in, null);
-        if (operation == null) {
-            throw new MalformedException("atomic operation lacks an origin");
-        }
-        return operation;
     }
 
     private static long clamped(long micros) {

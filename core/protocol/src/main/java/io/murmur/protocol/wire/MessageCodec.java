@@ -4,7 +4,9 @@ import io.murmur.model.Clock;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
+import io.murmur.protocol.schema.Wire;
 import java.util.zip.CRC32C;
 
 /**
@@ -15,6 +17,21 @@ import java.util.zip.CRC32C;
  * <p>Decoding anything but a complete, well-formed frame throws {@link MalformedException} and nothing else. Not
  * thread-safe.
  */
+@Wire.Generate(
+        name = "ClientFormat",
+        messages = {ClientRequest.class, ClientReply.class, Handshake.class},
+        parts = {ClientRequest.OneKey.class, IdentityClaim.class},
+        readers = {
+            CacheSettingsCodec.class,
+            CellCodec.class,
+            ClientCodec.class,
+            CommitCodec.class,
+            FieldCodec.class,
+            HandshakeCodec.class,
+            RingCodec.class,
+            TagCodec.class,
+            TraceCodec.class
+        })
 public class MessageCodec {
 
     /** The size of a frame header, which consists of the length and the checksum. */
@@ -65,7 +82,7 @@ public class MessageCodec {
     private void writeFrame(Message message, WireWriter out, int start) {
         int lengthBefore = out.length() + HEADER_BYTES;
         out.writeLong(0);
-        writeBody(message, out);
+        writeBody(out, message, header);
         int bodyStart = start + HEADER_BYTES;
         int length = out.length() - lengthBefore;
         if (length > MAX_BODY_BYTES
@@ -85,7 +102,7 @@ public class MessageCodec {
             throw new MalformedException("wrong checksum");
         }
         reader.reset(bytes, from, to);
-        Message message = readBody(reader);
+        Message message = readBody(reader, header);
         reader.expectEnd();
         return message;
     }
@@ -105,39 +122,13 @@ public class MessageCodec {
         return (int) crc.getValue();
     }
 
-    private void writeBody(Message message, WireWriter out) {
-        if (message instanceof Handshake m) {
-            HandshakeCodec.write(out, m);
-        } else if (message instanceof ClientRequest m) {
-            ClientCodec.write(out, m, header);
-        } else if (message instanceof ClientReply m) {
-            ClientCodec.write(out, m);
-        } else {
-            writePeerMessage(message, out, header);
-        }
+    /** Writes the type code and the fields of a message. */
+    protected void writeBody(WireWriter out, Message message, HeaderCodec headerCodec) {
+        ClientFormat.writeMessage(out, message, headerCodec);
     }
 
-    /** Writes the body of a message that is not part of the client protocol. */
-    protected void writePeerMessage(Message message, WireWriter out, HeaderCodec headerCodec) {
-        throw new IllegalStateException("unknown message type: " + message);
-    }
-
-    private Message readBody(WireReader in) {
-        int type = in.readByte();
-        if (ClientCodec.isRequest(type)) {
-            return ClientCodec.readRequest(type, in.readLong(), in.readVarint(), header.readDeadline(in), in, header);
-        }
-        if (ClientCodec.isReply(type)) {
-            return ClientCodec.readReply(type, in.readLong(), in.readVarint(), in);
-        }
-        if (HandshakeCodec.isType(type)) {
-            return HandshakeCodec.read(type, in);
-        }
-        return readPeerMessage(type, in, header);
-    }
-
-    /** Reads the rest of a body whose type is not part of the client protocol. */
-    protected Message readPeerMessage(int type, WireReader in, HeaderCodec headerCodec) {
-        throw new MalformedException("unknown type of message: " + type);
+    /** Reads the output of {@link #writeBody}. */
+    protected Message readBody(WireReader in, HeaderCodec headerCodec) {
+        return ClientFormat.readMessage(in, headerCodec);
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.protocol.wire;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
+
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
@@ -9,6 +11,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.Transition;
+import io.murmur.protocol.schema.Wire;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,9 +24,6 @@ import java.util.Objects;
  * list of members.
  */
 public final class RingCodec {
-
-    /** Maximum number of members in an encoded ring. */
-    static final int MAX_MEMBERS = 10_000;
 
     private static final int MAX_PORT = 65535;
     private static final int MAX_FIXED_SETTINGS = 64;
@@ -117,6 +117,7 @@ public final class RingCodec {
                 in.readCount(Member.MAX_WEIGHT));
     }
 
+    @Wire.Reader
     public static Ring readRing(WireReader in) {
         return readRing(in, in.readCount(Integer.MAX_VALUE));
     }
@@ -153,6 +154,7 @@ public final class RingCodec {
         out.writeLong(cluster.low());
     }
 
+    @Wire.Reader
     static ClusterId readCluster(WireReader in) {
         return new ClusterId(in.readLong(), in.readLong());
     }
@@ -250,6 +252,7 @@ public final class RingCodec {
         CellCodec.writeNode(out, change.subject());
     }
 
+    @Wire.Reader
     public static RingChange readChange(WireReader in) {
         int kind = in.readByte();
         try {

@@ -2,6 +2,7 @@ package io.murmur.protocol.wire;
 
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
+import io.murmur.protocol.schema.Wire;
 import java.util.List;
 
 /** Encodes and decodes invalidation tags, in messages and in stored values. */
@@ -19,6 +20,7 @@ public final class TagCodec {
     }
 
     /** Reads the output of {@link #write}. */
+    @Wire.Reader
     public static List<TagGeneration> read(WireReader in) {
         int count = in.readCount(TagGeneration.MAX_PER_ENTRY);
         if (count == 0) {
@@ -35,6 +37,7 @@ public final class TagCodec {
         out.writeText(tag, TagRecord.MAX_TAG_BYTES);
     }
 
+    @Wire.Reader("tag")
     static String readTag(WireReader in) {
         String tag = in.readText(TagRecord.MAX_TAG_BYTES);
         if (!TagRecord.isValidTag(tag)) {

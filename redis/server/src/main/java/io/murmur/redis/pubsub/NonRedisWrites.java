@@ -33,30 +33,48 @@ public final class NonRedisWrites {
     /** Reports each key that a request wrote successfully, according to its reply. */
     public static void forEachWrite(ClientRequest request, ClientReply reply, Listener listener) {
         switch (request) {
-            case ClientRequest.Put put
-            when singleResult(reply) instanceof Written ->
-                listener.written(put.key(), "set", KeyChange.overwritten(put.timeToLiveMillis()));
-            case ClientRequest.Delete delete
-            when singleResult(reply) instanceof Written -> listener.written(delete.key(), "del", KeyChange.DELETED);
-            case ClientRequest.AtomicUpdate change
-            when singleResult(reply) instanceof Changed changed && changed.applied() ->
-                changed(change.key(), change.operation(), changed.value() != null, listener);
-            case ClientRequest.View view
-            when singleResult(reply) instanceof ClientReply.Elements result && result.effect() != KeyEffect.NONE ->
-                collectionChanged(view, result.effect(), listener);
-            case ClientRequest.Commit commit
-            when singleResult(reply) instanceof ClientReply.Committed committed -> {
-                for (int i = 0; i < committed.effects().size(); i++) {
-                    stepApplied(
-                            commit.steps().get(i).request(), committed.effects().get(i), listener);
+            case ClientRequest.Put put -> {
+                if (singleResult(reply) instanceof Written) {
+                    listener.written(put.key(), "set", KeyChange.overwritten(put.timeToLiveMillis()));
+                }
+            }
+            case ClientRequest.Delete delete -> {
+                if (singleResult(reply) instanceof Written) {
+                    listener.written(delete.key(), "del", KeyChange.DELETED);
+                }
+            }
+            case ClientRequest.AtomicUpdate change -> {
+                if (singleResult(reply) instanceof Changed changed && changed.applied()) {
+                    changed(change.key(), change.operation(), changed.value() != null, listener);
+                }
+            }
+            case ClientRequest.View view -> {
+                if (singleResult(reply) instanceof ClientReply.Elements result) {
+                    stepApplied(view, result.effect(), listener);
+                }
+            }
+            case ClientRequest.Commit commit -> {
+                List<KeyEffect> effects =
+                        singleResult(reply) instanceof ClientReply.Committed done ? done.effects() : List.of();
+                for (int i = 0; i < effects.size(); i++) {
+                    stepApplied(commit.steps().get(i).request(), effects.get(i), listener);
                 }
             }
             case ClientRequest.PutAll all ->
                 batch(all.keys(), reply, "set", KeyChange.overwritten(all.timeToLiveMillis()), listener);
-            case ClientRequest.BulkPut all
-            when reply instanceof ClientReply.Many many -> bulkPut(all.entries(), many.results(), listener);
+            case ClientRequest.BulkPut all -> {
+                if (reply instanceof ClientReply.Many many) {
+                    bulkPut(all.entries(), many.results(), listener);
+                }
+            }
             case ClientRequest.DeleteAll all -> batch(all.keys(), reply, "del", KeyChange.DELETED, listener);
-            default -> {}
+            case ClientRequest.Get ignored -> {}
+            case ClientRequest.GetAll ignored -> {}
+            case ClientRequest.Preview ignored -> {}
+            case ClientRequest.AcquireTag ignored -> {}
+            case ClientRequest.Transfer ignored -> {}
+            case ClientRequest.CacheWide ignored -> {}
+            case ClientRequest.NodeWide ignored -> {}
         }
     }
 
@@ -68,12 +86,7 @@ public final class NonRedisWrites {
                 writeId(all.origin(), all.entries().stream().map(ClientRequest.PutEntry::value));
             case ClientRequest.BulkPut all ->
                 writeId(all.origin(), all.entries().stream().map(ClientRequest.BulkEntry::value));
-            case ClientRequest.Delete delete -> writeId(delete.origin(), Stream.of());
-            case ClientRequest.DeleteAll all -> writeId(all.origin(), Stream.of());
-            case ClientRequest.AtomicUpdate update -> writeId(update.origin(), Stream.of());
-            case ClientRequest.View view -> writeId(view.origin(), Stream.of());
-            case ClientRequest.Commit commit -> writeId(commit.origin(), Stream.of());
-            default -> null;
+            default -> writeId(request.origin(), Stream.of());
         };
     }
 
