@@ -21,6 +21,7 @@ import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingSteps;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -34,6 +35,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a replica's replies to a remote coordinator. */
 class ReplicaTest {
@@ -257,6 +260,29 @@ class ReplicaTest {
         bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, live(WALL_MILLIS, "value")));
 
         assertThat(reply()).isEqualTo(new WriteReply(256, 2, null));
+    }
+
+    /** A cell from an earlier ownership may have been deleted since, and its tombstone purged (invariant 5). */
+    @ParameterizedTest
+    @CsvSource({"4, false, false", "3, false, true", "4, true, true"})
+    void incomingOwnerHidesCellsPastThePurgeAgeUntilItHasCaughtUp(int ageHours, boolean hasCaughtUp, boolean isVisible)
+            throws Exception {
+        Cell cell = live(WALL_MILLIS, "value");
+        bench.storage.held.put(KEY, cell);
+        bench.stepWallClock(Duration.ofHours(ageHours));
+        // The transition continues until node 5 has caught up too.
+        Ring joint = Layouts.moving(2, Layouts.members(5), Layouts.nodes(2, 3, 4), Layouts.nodes(1, 2, 5));
+        bench.adopt(hasCaughtUp ? RingSteps.synced(joint, ShardTestBench.SELF) : joint);
+        Version ballot = ShardTestBench.version(bench.clock().wallMillis(), SECOND);
+
+        bench.receive(SECOND, new Read(256, 2, bench.inFiveSeconds(), KEY));
+        bench.receive(SECOND, new ReadDigest(512, 2, bench.inFiveSeconds(), KEY));
+        bench.receive(SECOND, new PeerRequest.Prepare(768, 2, bench.inFiveSeconds(), KEY, ballot, null));
+
+        assertThat(bench.lastTo(SECOND, PeerReply.ReadReply.class).cell()).isEqualTo(isVisible ? cell : null);
+        assertThat(bench.lastTo(SECOND, PeerReply.DigestReply.class).digest())
+                .isEqualTo(isVisible ? Digest.of(cell) : null);
+        assertThat(bench.lastTo(SECOND, PeerReply.Promised.class).cell()).isEqualTo(isVisible ? cell : null);
     }
 
     /** A node that bootstraps from this one after the ring change must see all earlier writes. */
