@@ -47,25 +47,6 @@ class SimulationTest {
                 seed -> Stream.of(Scenario.values()).parallel().forEach(scenario -> assertPasses(scenario, seed)));
     }
 
-    /** In this seed a node leaves, joins again, and is read before it has caught up with the purges in between. */
-    @Test
-    void previousReplicaServesNoStaleDataBeforeCatchingUp() {
-        assertPasses(Scenario.CHANGES, 251);
-    }
-
-    /** In this seed a node holds a write while it checks its clock, and the client's retry is overwritten meanwhile. */
-    @Test
-    void writeThatWaitedForTheClockCheckIsNotAppliedAgain() {
-        assertPasses(Scenario.ATOMIC, 213);
-    }
-
-    /** In this seed a transaction writes pages ahead for one key, and its rerun creates a collection at another. */
-    @Test
-    @Tag("slow")
-    void rerunMayCreateItsCollectionAtAnotherKey() {
-        assertPasses(Scenario.COLLECTIONS, 12);
-    }
-
     /** A node's counters start at zero after each crash, so one seed can show very few. */
     @Test
     @Tag("slow")
