@@ -141,10 +141,6 @@ public final class ConsumerGroup {
         return entriesRead != UNKNOWN && !stream.history().hasDeletionFrom(lastDelivered);
     }
 
-    public boolean hasUndelivered() {
-        return stream.lastId().isAfter(lastDelivered) && stream.newestId().isAfter(lastDelivered);
-    }
-
     /** Returns the exact number of entries after {@link #lastDelivered}. */
     public long undeliveredCount() {
         return stream.length() - stream.countUpTo(lastDelivered);
