@@ -56,12 +56,16 @@ final class ReplicationLink implements AutoCloseable {
      * Logs in, and asks for the commands after an offset.
      *
      * @param replicationId the history to which the offset belongs, or null to ask for a snapshot
-     * @throws MigrationException if the server forbids replication
+     * @throws MigrationException if the server rejects the credentials or forbids replication
      */
     Start start(RedisLogin login, @Nullable String replicationId, long offset) throws IOException {
         String password = login.password();
         if (password != null) {
-            checked(call("AUTH", Objects.requireNonNullElse(login.user(), "default"), password));
+            String result = call("AUTH", Objects.requireNonNullElse(login.user(), "default"), password);
+            if (result.startsWith("-WRONGPASS")) {
+                throw login.rejectedBy(master, result.substring(1));
+            }
+            checked(result);
         }
         checked(call("REPLCONF", "capa", "eof", "capa", "psync2"));
         // Valkey cannot send field expiries to an older replica. Redis rejects this option, which does no harm.

@@ -152,7 +152,8 @@ final class ShardReceiver implements AutoCloseable {
 
     /** Returns how long ago the first byte that is not applied arrived, or the link was last up. */
     Duration lag() {
-        Map.Entry<Long, Long> first = arrivals.firstEntry();
+        Map.Entry<Long, Long> covering = arrivals.floorEntry(appliedOffset);
+        Map.Entry<Long, Long> first = covering == null ? arrivals.firstEntry() : covering;
         if (lagBytes() > 0 && first != null) {
             return since(first.getValue());
         }

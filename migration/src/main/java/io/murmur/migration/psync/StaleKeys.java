@@ -3,7 +3,7 @@ package io.murmur.migration.psync;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.RedisKeyState;
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Collection;
@@ -90,11 +90,10 @@ final class StaleKeys {
     }
 
     /** Reads what {@link #writeTo} has written, without the keys that are skipped by now. */
-    void readFrom(DataInput in) throws IOException {
+    void readFrom(DataInputStream in) throws IOException {
         for (int remaining = in.readInt(); remaining > 0; remaining--) {
-            DatabaseKey key = new DatabaseKey(in.readInt(), new byte[in.readInt()]);
-            in.readFully(key.name());
-            addAll(List.of(key));
+            // The checksum comes later, so a damaged length must not allocate more than the file has.
+            addAll(List.of(new DatabaseKey(in.readInt(), in.readNBytes(in.readInt()))));
         }
         expiries.readFrom(in);
     }

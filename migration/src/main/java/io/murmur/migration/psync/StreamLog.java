@@ -7,6 +7,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -24,7 +25,7 @@ final class StreamLog implements AutoCloseable {
     private long end;
 
     /**
-     * Opens the log in a folder.
+     * Opens the log in a folder. If bytes are missing between its files, the log starts after them.
      *
      * @param start the first offset, if the folder has no log yet
      * @param segmentBytes the size at which a new file is started
@@ -40,7 +41,17 @@ final class StreamLog implements AutoCloseable {
         if (segments.isEmpty()) {
             open(start);
         }
+        deleteBeforeGaps();
         this.end = segments.lastKey() + segments.lastEntry().getValue().size();
+    }
+
+    private void deleteBeforeGaps() throws IOException {
+        for (long start : List.copyOf(segments.keySet())) {
+            Map.Entry<Long, FileChannel> previous = segments.lowerEntry(start);
+            if (previous != null && previous.getKey() + previous.getValue().size() < start) {
+                deleteBefore(start);
+            }
+        }
     }
 
     private void open(long start) throws IOException {

@@ -81,25 +81,31 @@ final class TransactionReader {
     }
 
     private byte[][] readArguments() throws IOException {
-        byte[][] arguments = new byte[readLength('*')][];
-        if (arguments.length == 0) {
+        // A damaged count must not determine the size of an array.
+        List<byte[]> arguments = new ArrayList<>();
+        for (int remaining = readLength('*'); remaining > 0; remaining--) {
+            arguments.add(readArgument());
+        }
+        if (arguments.isEmpty()) {
             throw damaged();
         }
-        for (int i = 0; i < arguments.length; i++) {
-            int length = readLength('$');
-            if (length > buffer.remaining() && offset() + length > log.end()) {
-                throw new EOFException();
-            }
-            arguments[i] = new byte[length];
-            for (int done = 0; done < length; ) {
-                int count = Math.min(fill(), length - done);
-                buffer.get(arguments[i], done, count);
-                done += count;
-            }
-            expect('\r');
-            expect('\n');
+        return arguments.toArray(byte[][]::new);
+    }
+
+    private byte[] readArgument() throws IOException {
+        int length = readLength('$');
+        if (length > buffer.remaining() && offset() + length > log.end()) {
+            throw new EOFException();
         }
-        return arguments;
+        byte[] argument = new byte[length];
+        for (int done = 0; done < length; ) {
+            int count = Math.min(fill(), length - done);
+            buffer.get(argument, done, count);
+            done += count;
+        }
+        expect('\r');
+        expect('\n');
+        return argument;
     }
 
     private int readLength(char type) throws IOException {

@@ -50,7 +50,7 @@ public final class RedisConnection implements AutoCloseable {
                             .password(login.password())
                             .build());
         } catch (JedisAccessControlException e) {
-            throw new MigrationException(address + " rejected the login of " + login + ": " + e.getMessage());
+            throw login.rejectedBy(address, String.valueOf(e.getMessage()));
         } catch (JedisException e) {
             throw new IOException("cannot connect to " + address + ": " + e.getMessage(), e);
         }

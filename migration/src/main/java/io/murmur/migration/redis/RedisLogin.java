@@ -1,5 +1,6 @@
 package io.murmur.migration.redis;
 
+import io.murmur.migration.data.MigrationException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -51,6 +52,11 @@ public record RedisLogin(
             socket.close();
             throw new IOException("cannot connect to " + address + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the exception for a server's reply that rejects these credentials. */
+    public MigrationException rejectedBy(HostAndPort server, String reply) {
+        return new MigrationException(server + " rejected the login of " + this + ": " + reply);
     }
 
     /** Omits the password. */

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.psync.TransactionReader.Position;
 import io.murmur.migration.psync.TransactionReader.SourceTransaction;
+import io.murmur.migration.redis.ScriptedRedis;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransactionReaderTest {
     private static final long START = 1000;
@@ -26,15 +28,7 @@ class TransactionReaderTest {
     Path folder;
 
     private static byte[] stream(String... lines) {
-        StringBuilder stream = new StringBuilder();
-        for (String line : lines) {
-            String[] words = line.split(" ");
-            stream.append("*" + words.length + "\r\n");
-            for (String word : words) {
-                stream.append("$" + word.length() + "\r\n" + word + "\r\n");
-            }
-        }
-        return stream.toString().getBytes(ISO_8859_1);
+        return ScriptedRedis.words(lines).getBytes(ISO_8859_1);
     }
 
     private static String text(SourceTransaction transaction) {
@@ -98,10 +92,13 @@ class TransactionReaderTest {
         }
     }
 
-    @Test
-    void rejectsBytesThatAreNotACommand() throws IOException {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"\0\0\0", "*0\r\n", "*-1\r\n", "*1\r\n$1\r\nab\r\n", "*1\r\n$2147483648\r\n", "*2147483647\r\n*"
+            })
+    void rejectsBytesThatAreNotACommand(String bytes) throws IOException {
         try (StreamLog log = new StreamLog(folder, 0, 7)) {
-            log.append(ByteBuffer.allocate(10));
+            log.append(ISO_8859_1.encode(bytes));
             assertThatThrownBy(() -> new TransactionReader(log).read(new Position(0, 0)))
                     .isInstanceOf(MigrationException.class)
                     .hasMessageContaining("--replace");
