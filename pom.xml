@@ -106,6 +106,7 @@
     <hibernate.version>7.4.17.Final</hibernate.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <resilience4j.version>2.4.0</resilience4j.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jcache.version>1.1.1</jcache.version>
     <jedis.version>8.0.2</jedis.version>
     <jetbrains-annotations.version>26.1.0</jetbrains-annotations.version>
@@ -157,6 +158,8 @@
     <test.reports>${project.build.directory}/surefire-reports</test.reports>
     <test.timeout>15m</test.timeout>
     <test.jvmArgs/>
+    <!-- JaCoCo sets this option in the profile "coverage". -->
+    <test.agent/>
     <!-- Tests and their nodes are too short-lived to benefit from the optimizing JIT. -Dtest.jit= enables it. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jit>
     <!-- The regular tests take a tenth less CPU time with this collector than with G1. -->
@@ -751,7 +754,7 @@
             <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -Xmx3g ${test.jit} ${test.gc}
               -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off
               -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
-              -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.jvmArgs}</argLine>
+              -Dkeystore.pkcs12.keyPbeIterationCount=1 ${test.jvmArgs} @{test.agent}</argLine>
             <useModulePath>false</useModulePath>
             <enableAssertions>true</enableAssertions>
             <reportsDirectory>${test.reports}</reportsDirectory>
@@ -1076,6 +1079,46 @@
                 </goals>
                 <configuration>
                   <skip>${doclint.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Records the coverage of all modules' tests in one file. Used by .ci/coverage, which writes the report. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>test.agent</propertyName>
+                  <destFile>${maven.multiModuleProjectDirectory}/target/coverage/jacoco.exec</destFile>
+                  <includes>io.murmur.*</includes>
+                  <excludes>*.generated.*</excludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- JaCoCo's own aggregate report needs a module that depends on all others, which rules out -pl. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jacoco-cli</id>
+                <configuration>
+                  <artifact>org.jacoco:org.jacoco.cli:${jacoco.version}:jar:nodeps</artifact>
+                  <outputDirectory>${project.build.directory}/coverage</outputDirectory>
                 </configuration>
               </execution>
             </executions>
