@@ -3,6 +3,7 @@ package io.murmur.benchmarks.collections;
 import static java.util.stream.Collectors.toMap;
 
 import com.google.common.math.Quantiles;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -69,8 +70,8 @@ final class CollectionLoad {
     }
 
     /** Repeats the operation for the given time, and at least once. */
-    void run(double seconds) {
-        long end = System.nanoTime() + (long) (seconds * 1e9);
+    void run(Duration time) {
+        long end = System.nanoTime() + time.toNanos();
         do {
             long start = System.nanoTime();
             runOnce();

@@ -1,22 +1,20 @@
 package io.murmur.benchmarks.collections;
 
+import io.murmur.benchmarks.common.Benchmark;
+import io.murmur.benchmarks.common.Build;
+import io.murmur.benchmarks.common.BuildOptions;
 import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.cli.common.Subcommand;
+import io.murmur.benchmarks.common.RowOptions;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.IntFunction;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
 
 /** Compares the cost of commands on small and large collections, and optionally with another build of Murmur. */
@@ -29,19 +27,10 @@ import redis.clients.jedis.Jedis;
                     + " enqueue with and without a backlog."
         },
         footer = {"", "Example: ./murmur bench collections --baseline ../murmur-before"})
-public final class CollectionsCommand extends Subcommand {
+public final class CollectionsCommand extends Benchmark {
     private static final double MAX_RATIO_TO_SMALL = 3;
     private static final double MAX_RATIO_TO_BASELINE = 0.5;
     private static final int ENQUEUES_PER_TURN = 500;
-    private static final int BASELINE_OFFSET = 100;
-    private static final int TIMEOUT_MILLIS = 60_000;
-
-    @Option(
-            names = "--rows",
-            paramLabel = "ROW",
-            split = ",",
-            description = "latencies to measure: ${COMPLETION-CANDIDATES} (default: all)")
-    private Set<Load> loads = EnumSet.allOf(Load.class);
 
     @Option(
             names = "--small",
@@ -61,77 +50,41 @@ public final class CollectionsCommand extends Subcommand {
             description = "waiting jobs when bytes are counted (default: ${DEFAULT-VALUE})")
     private int backlog;
 
-    @Option(names = "--baseline", paramLabel = "FOLDER", description = "another built checkout of Murmur to measure")
-    private @Nullable Path baseline;
-
-    @Option(
-            names = "--warmup",
-            paramLabel = "TURNS",
-            defaultValue = "4",
-            description = "unmeasured turns per latency row (default: ${DEFAULT-VALUE})")
-    private int warmupTurns;
-
-    @Option(names = "--turns", defaultValue = "6", description = "measured turns per row (default: ${DEFAULT-VALUE})")
-    private int turns;
-
-    @Option(
-            names = "--seconds",
-            defaultValue = "0.5",
-            description = "time per collection and turn (default: ${DEFAULT-VALUE})")
-    private double seconds;
+    @Mixin
+    private RowOptions options =
+            new RowOptions(Stream.of(Load.values()).map(Load::rowName).toList(), 4, 6, 0.5);
 
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private ResultOptions results = new ResultOptions();
+    private BuildOptions builds = new BuildOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        check();
-        Results page =
-                new Results(out(), "Small and large collections", String.join(" ", arguments()), cluster.description());
+    protected Results prepare() throws IOException {
+        require(small > 0 && large > 0 && backlog > 0, "--small, --large and --backlog must be at least 1");
+        options.check();
+        return newPage("Small and large collections");
+    }
+
+    @Override
+    protected boolean run(Results page) throws IOException, InterruptedException {
         CollectionsReport report = new CollectionsReport(page);
-        try (LocalCluster nodes = cluster.start();
-                Jedis redis = connect(nodes)) {
+        try (LocalCluster nodes = cluster().start();
+                Jedis redis = ClusterOptions.connectRedis(nodes.respPort(0))) {
             // Bytes come first, because compactions of the large collections would be counted too.
             EnqueueBytes bytes = measureBytes(nodes, redis);
             report.startTable("bytes per enqueue and node", "empty queue", elements(backlog), MAX_RATIO_TO_SMALL);
             report.addBytes(bytes.empty(), bytes.withBacklog(), true);
+            Build baseline = builds.baseline();
             if (baseline != null) {
                 compareWithBaseline(baseline, bytes.withBacklog(), report);
             }
             report.startTable("latency, ms", elements(small), elements(large), MAX_RATIO_TO_SMALL);
-            for (Load load : loads) {
-                compare(
-                        load,
-                        CollectionLoad.prepare(redis, load, small),
-                        CollectionLoad.prepare(redis, load, large),
-                        report);
+            for (Load load : Load.values()) {
+                if (options.rows().contains(load.rowName())) {
+                    compareSizes(load, redis, report);
+                }
             }
         }
-        page.write(results.folder(), "collections");
-        return report.hasMissedTarget() ? 1 : 0;
-    }
-
-    private void check() throws IOException {
-        if (small < 1 || large < 1 || backlog < 1 || turns < 1) {
-            throw new IOException("--small, --large, --backlog and --turns must be at least 1");
-        }
-        if (!(seconds > 0) || warmupTurns < 0) {
-            throw new IOException("--seconds must be more than 0, and --warmup must not be negative");
-        }
-        ClusterOptions.checkBaseline(baseline);
-    }
-
-    private static Jedis connect(LocalCluster nodes) {
-        return new Jedis(
-                nodes.host(0),
-                nodes.respPort(0),
-                DefaultJedisClientConfig.builder()
-                        .serverDefaultProtocol()
-                        .timeoutMillis(TIMEOUT_MILLIS)
-                        .build());
+        return !report.hasMissedTarget();
     }
 
     private static String elements(int count) {
@@ -142,25 +95,25 @@ public final class CollectionsCommand extends Subcommand {
     private record EnqueueBytes(WrittenBytes empty, WrittenBytes withBacklog) {}
 
     private EnqueueBytes measureBytes(LocalCluster nodes, Jedis redis) throws IOException, InterruptedException {
-        CollectionLoad.prepare(redis, Load.QUEUE, backlog).run(seconds * warmupTurns);
+        CollectionLoad.prepare(redis, Load.QUEUE, backlog).run(options.time().multipliedBy(options.warmupTurns()));
         String queue = Load.QUEUE.key(backlog);
         WrittenBytes empty = WrittenBytes.ZERO;
         WrittenBytes full = WrittenBytes.ZERO;
-        for (int turn = 0; turn < turns; turn++) {
+        for (int turn = 0; turn < options.turns(); turn++) {
             String prefix = "empty:" + turn + ":";
             empty = empty.plus(WrittenBytes.during(nodes, () -> enqueue(redis, index -> prefix + index)));
             full = full.plus(WrittenBytes.during(nodes, () -> enqueue(redis, index -> queue)));
         }
         // A latency row with the same size reuses this queue.
         redis.ltrim(queue, -backlog, -1);
-        int enqueues = turns * ENQUEUES_PER_TURN;
+        int enqueues = options.turns() * ENQUEUES_PER_TURN;
         return new EnqueueBytes(empty.dividedBy(enqueues), full.dividedBy(enqueues));
     }
 
-    private void compareWithBaseline(Path home, WrittenBytes measured, CollectionsReport report)
+    private void compareWithBaseline(Build baseline, WrittenBytes measured, CollectionsReport report)
             throws IOException, InterruptedException {
-        try (LocalCluster nodes = cluster.startBuild(home, "baseline", BASELINE_OFFSET);
-                Jedis redis = connect(nodes)) {
+        try (LocalCluster nodes = cluster().start(baseline);
+                Jedis redis = ClusterOptions.connectRedis(nodes.respPort(0))) {
             WrittenBytes reference = measureBytes(nodes, redis).withBacklog();
             report.startTable(
                     "bytes per enqueue and node at " + elements(backlog), "baseline", "Murmur", MAX_RATIO_TO_BASELINE);
@@ -174,18 +127,12 @@ public final class CollectionsCommand extends Subcommand {
         }
     }
 
-    private void compare(Load load, CollectionLoad reference, CollectionLoad measured, CollectionsReport report) {
-        List<CollectionLoad> pair = List.of(reference, measured);
-        alternate(pair, warmupTurns);
+    private void compareSizes(Load load, Jedis redis, CollectionsReport report) {
+        List<CollectionLoad> pair =
+                List.of(CollectionLoad.prepare(redis, load, small), CollectionLoad.prepare(redis, load, large));
+        RowOptions.alternate(pair, options.warmupTurns()).forEach(turn -> turn.run(options.time()));
         pair.forEach(CollectionLoad::clearLatencies);
-        alternate(pair, turns);
-        report.addLatencies(load, reference, measured);
-    }
-
-    /** Reverses the order in every second turn, so that neither load benefits from its position. */
-    private void alternate(List<CollectionLoad> pair, int count) {
-        for (int turn = 0; turn < count; turn++) {
-            (turn % 2 == 0 ? pair : pair.reversed()).forEach(load -> load.run(seconds));
-        }
+        RowOptions.alternate(pair, options.turns()).forEach(turn -> turn.run(options.time()));
+        report.addLatencies(load, pair.getFirst(), pair.getLast());
     }
 }

@@ -1,5 +1,7 @@
 package io.murmur.benchmarks.collections;
 
+import java.util.Locale;
+
 /** The measured operations. Each leaves the size of its collection unchanged. */
 enum Load {
     QUEUE("RPUSH + LPOP", "list"),
@@ -14,6 +16,11 @@ enum Load {
     Load(String title, String type) {
         this.title = title;
         this.type = type;
+    }
+
+    /** Returns the name in {@code --rows}. */
+    String rowName() {
+        return name().toLowerCase(Locale.ROOT);
     }
 
     String title() {

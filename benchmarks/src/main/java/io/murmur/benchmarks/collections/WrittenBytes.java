@@ -23,11 +23,8 @@ record WrittenBytes(double log, double disk) {
     }
 
     private static WrittenBytes sinceStart(LocalCluster nodes) throws IOException, InterruptedException {
-        double disk = 0;
-        for (int node = 0; node < nodes.size(); node++) {
-            disk += Counters.ofIo(nodes.process(node).toHandle(), "write_bytes");
-        }
-        return new WrittenBytes(Counters.averageMetric(nodes, "murmur_log_bytes_total"), disk / nodes.size());
+        return new WrittenBytes(
+                Counters.averageMetric(nodes, "murmur_log_bytes_total"), Counters.averageWrittenBytes(nodes));
     }
 
     WrittenBytes plus(WrittenBytes other) {

@@ -3,19 +3,28 @@ package io.murmur.benchmarks.common;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.MurmurClient;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.JedisClientConfig;
 
 /** Command-line options that configure and start the node processes of a benchmark. */
 public final class ClusterOptions {
+
+    private static final int BASELINE_OFFSET = 100;
+    private static final JedisClientConfig REDIS_CLIENT = DefaultJedisClientConfig.builder()
+            .serverDefaultProtocol()
+            .timeoutMillis(60_000)
+            .build();
 
     @Option(names = "--nodes", defaultValue = "3", description = "number of nodes (default: ${DEFAULT-VALUE})")
     private int nodes;
@@ -58,23 +67,21 @@ public final class ClusterOptions {
 
     /** Starts the nodes with the launcher and waits until they are ready. They stop when this process exits. */
     public LocalCluster start() throws IOException, InterruptedException {
-        return start(Path.of(System.getProperty("murmur.home", ".")), data, basePort, jvmOptions);
+        return start(Build.current().home(), data, basePort, jvmOptions);
+    }
+
+    /** Starts the nodes of a build. Start the current build first, because that empties the data directory. */
+    public LocalCluster start(Build build) throws IOException, InterruptedException {
+        if (build.isCurrent()) {
+            return start();
+        }
+        train(build.home());
+        return start(build.home(), data.resolve(build.name()), basePort + BASELINE_OFFSET, List.of());
     }
 
     /** Adds node settings that {@code --set} can override. */
     public void addDefaults(String... defaults) {
         settings = Stream.concat(Stream.of(defaults), settings.stream()).toList();
-    }
-
-    /**
-     * Starts the same number of nodes with the launcher of another checkout, which is trained first.
-     *
-     * @param folder the name of their data directory, inside {@link #data()}
-     * @param portOffset the distance of their ports from {@code --base-port}
-     */
-    public LocalCluster startBuild(Path home, String folder, int portOffset) throws IOException, InterruptedException {
-        train(home);
-        return start(home, data.resolve(folder), basePort + portOffset, List.of());
     }
 
     /** Creates the JVM archive of a checkout, unless it is up to date. */
@@ -85,14 +92,6 @@ public final class ClusterOptions {
                 .start();
         if (training.waitFor() != 0) {
             throw new IOException("cannot train the build in " + home + "; run ./murmur train there");
-        }
-    }
-
-    /** Rejects a {@code --baseline} folder that {@link #startBuild} could not start. */
-    public static void checkBaseline(@Nullable Path baseline) throws IOException {
-        if (baseline != null && !Files.isExecutable(baseline.resolve("murmur"))) {
-            throw new IOException(
-                    "there is no launcher 'murmur' in " + baseline + "; give --baseline a built checkout");
         }
     }
 
@@ -129,13 +128,9 @@ public final class ClusterOptions {
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
         LocalCluster cluster =
                 new LocalCluster(folder, port, nodes, nodes, flags, List.of(), launchedFrom(home, jvmOptions));
-        cluster.checkPorts();
-        cluster.prepareFolder();
+
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
-        cluster.startFounders();
-        for (int node = 0; node < nodes; node++) {
-            cluster.awaitReady(node);
-        }
+        cluster.startEmpty();
         return cluster;
     }
 
@@ -155,8 +150,9 @@ public final class ClusterOptions {
         return data;
     }
 
-    public int basePort() {
-        return basePort;
+    /** Connects to a local Redis port, with a timeout of one minute. */
+    public static Jedis connectRedis(int port) {
+        return new Jedis("127.0.0.1", port, REDIS_CLIENT);
     }
 
     public static MurmurClient connect(List<String> seeds) {
@@ -172,5 +168,11 @@ public final class ClusterOptions {
             addresses.add(cluster.address(node));
         }
         return addresses;
+    }
+
+    public static List<ProcessHandle> processes(LocalCluster cluster) {
+        return IntStream.range(0, cluster.size())
+                .mapToObj(node -> cluster.process(node).toHandle())
+                .toList();
     }
 }

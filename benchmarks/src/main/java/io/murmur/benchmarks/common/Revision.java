@@ -1,7 +1,7 @@
 package io.murmur.benchmarks.common;
 
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
-import java.util.List;
 
 /** Identifies the measured version of Murmur. */
 public final class Revision {
@@ -10,17 +10,13 @@ public final class Revision {
 
     /** Returns the checked-out commit, marked if the working tree has changes. */
     public static String current() {
-        String home = System.getProperty("murmur.home", ".");
+        String home = Build.current().home().toString();
         try {
-            String described = RedisProcesses.output(
-                            List.of("git", "-C", home, "describe", "--always", "--dirty", "--tags"))
-                    .strip();
-            return described.isEmpty() || described.startsWith("fatal") ? "not under git" : "commit " + described;
+            return "commit "
+                    + Processes.run("git", "-C", home, "describe", "--always", "--dirty", "--tags")
+                            .strip();
         } catch (IOException e) {
-            return "git is not installed";
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return "unknown";
+            return "unknown commit";
         }
     }
 }

@@ -1,22 +1,22 @@
 package io.murmur.benchmarks.cost;
 
 import com.google.common.base.Verify;
+import io.murmur.benchmarks.common.Build;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.Processes;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** A process that repeats {@code putAll} and {@code getAll}, with the Java client of any build. */
 final class BatchClient implements AutoCloseable {
@@ -26,18 +26,17 @@ final class BatchClient implements AutoCloseable {
 
     private final Process process;
 
-    /** Starts the process with the client of the checkout {@code home}, or of this build if that is null. */
-    BatchClient(@Nullable Path home, String seed) throws IOException {
+    /** Starts the process with the client of a build. */
+    BatchClient(Build build, String seed) throws IOException {
         List<String> classPath = new ArrayList<>();
-        if (home != null) {
+        if (!build.isCurrent()) {
             // The first of these jars that the build has refers to all its modules.
-            classPath.add(home.resolve("cli/target/murmur-cli.jar").toString());
-            classPath.add(home.resolve("node/target/murmur-node.jar").toString());
+            classPath.add(build.home().resolve("cli/target/murmur-cli.jar").toString());
+            classPath.add(build.home().resolve("node/target/murmur-node.jar").toString());
         }
         classPath.add(System.getProperty("java.class.path"));
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         process = new ProcessBuilder(
-                        java,
+                        Processes.JAVA,
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         String.join(File.pathSeparator, classPath),

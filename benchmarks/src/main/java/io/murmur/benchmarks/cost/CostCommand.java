@@ -1,23 +1,21 @@
 package io.murmur.benchmarks.cost;
 
-import static io.murmur.benchmarks.cost.TurnOptions.alternate;
+import static io.murmur.benchmarks.common.RowOptions.alternate;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
-import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.benchmarks.common.RedisProcesses.Appending;
-import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Appending;
+import io.murmur.benchmarks.common.Build;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.cli.common.Subcommand;
+import io.murmur.benchmarks.common.RowOptions;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,11 +33,11 @@ import picocli.CommandLine.Option;
             "Needs valkey-server and valkey-benchmark (version 9), redis-cli and redis-benchmark on the path."
         },
         footer = {"", "Example: ./murmur bench cost --baseline ../murmur-before"})
-public final class CostCommand extends Subcommand {
+public final class CostCommand extends RowBenchmark<RedisLoads> {
     private static final int MAX_LONG_TURNS = 2;
 
-    @Option(names = "--rows", paramLabel = "ROW", split = ",", description = TurnOptions.ROWS)
-    private Set<Row> rows = EnumSet.allOf(Row.class);
+    /** The row that has no load of its own, but reports the peak memory of the preceding rows. */
+    private static final String MEMORY = "memory";
 
     @Option(names = "--clients", defaultValue = "64", description = "number of connections (default: ${DEFAULT-VALUE})")
     private int clients;
@@ -60,131 +58,98 @@ public final class CostCommand extends Subcommand {
     private int bulk;
 
     @Mixin
-    private TurnOptions options = new TurnOptions(3, 6, 1);
+    private PeerOptions peer = new PeerOptions();
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private ResultOptions results = new ResultOptions();
-
-    @Override
-    public Integer call() throws IOException, InterruptedException {
-        check();
-        Results page = new Results(
-                out(),
-                "CPU time per command",
-                String.join(" ", arguments()),
-                options.peerVersion() + "; " + cluster.description());
-        CostReport report = new CostReport(page);
-        report.startTable();
-        if (rows.contains(Row.COLD)) {
-            measureColdStarts(report);
-        }
-        if (!rows.equals(Set.of(Row.COLD))) {
-            measureWarmServers(report);
-        }
-        page.write(results.folder(), "cost");
-        return 0;
+    CostCommand() {
+        super(new RowOptions(rowNames(), 3, 6, 1));
     }
 
-    private void check() throws IOException {
-        if (keys < 1 || valueBytes < 1 || clients < 1 || bulk < 1) {
-            throw new IOException("--keys, --value-bytes, --clients and --bulk must be at least 1");
+    private static List<String> rowNames() {
+        Stream<String> loads = Stream.of(
+                        List.of(RedisLoads.COLD),
+                        RedisLoads.SMALL_VALUES,
+                        RedisLoads.LARGE_VALUES,
+                        RedisLoads.MANY_KEYS)
+                .flatMap(List::stream)
+                .map(Row::name);
+        return Stream.concat(loads, Stream.of(MEMORY)).toList();
+    }
+
+    @Override
+    protected Results prepare() throws IOException {
+        require(
+                keys > 0 && valueBytes > 0 && clients > 0 && bulk > 0,
+                "--keys, --value-bytes, --clients and --bulk must be at least 1");
+        options().check();
+        return newPage("CPU time per command", versionOf(peer.program()));
+    }
+
+    @Override
+    protected boolean run(Results page) throws IOException, InterruptedException {
+        CostReport report = new CostReport(page);
+        report.startTable();
+        if (options().rows().contains(RedisLoads.COLD.name())) {
+            measureColdStarts(report);
         }
-        options.check();
+        if (!options().rows().equals(List.of(RedisLoads.COLD.name()))) {
+            measureWarmServers(report);
+        }
+        return true;
     }
 
     private RedisLoads loads(Server server) {
-        return new RedisLoads(new LoadGenerator(server, clients, keys, options.time()), keys, valueBytes, bulk);
+        return new RedisLoads(new LoadGenerator(server, clients, keys, options().time()), keys, valueBytes, bulk);
     }
 
     private void measureColdStarts(CostReport report) throws IOException, InterruptedException {
         ListMultimap<String, Sample> samples = LinkedListMultimap.create();
-        for (String build : alternate(List.of(CostReport.CURRENT, CostReport.BASELINE), longTurns())) {
-            try (LocalCluster nodes =
-                    build.equals(CostReport.CURRENT) ? cluster.start() : options.startBaseline(cluster)) {
-                if (nodes != null) {
-                    samples.put(build, loads(Server.of(build, nodes)).measure(Row.COLD));
-                }
+        for (Build build : alternate(builds(), longTurns())) {
+            try (LocalCluster nodes = cluster().start(build)) {
+                samples.put(build.name(), RedisLoads.COLD.load().measure(loads(Server.of(build.name(), nodes))));
             }
         }
-        report.add(Row.COLD, Sample.medians(samples));
+        report.add(RedisLoads.COLD.title(), Sample.medians(samples));
     }
 
     private void measureWarmServers(CostReport report) throws IOException, InterruptedException {
-        try (LocalCluster nodes = cluster.start();
-                LocalCluster before = options.startBaseline(cluster);
-                RedisProcesses synced = options.startPeer(cluster, Appending.ALWAYS);
-                RedisProcesses memory = options.startPeer(cluster, Appending.NO)) {
-            measureRows(
-                    Server.ofBuilds(nodes, before).stream().map(this::loads).toList(),
-                    List.of(
-                            loads(Server.of(CostReport.SYNCED_PEER, synced)),
-                            loads(Server.of("peer, in memory", memory))),
-                    report);
+        List<RedisLoads> builds = new ArrayList<>();
+        for (Build build : builds()) {
+            builds.add(loads(Server.of(build.name(), start(build))));
         }
-    }
-
-    private void measureRows(List<RedisLoads> builds, List<RedisLoads> peers, CostReport report)
-            throws IOException, InterruptedException {
-        if (!rows.stream().allMatch(row -> row.hasLargeValue() || row == Row.MEMORY)) {
-            for (RedisLoads loads : Iterables.concat(builds, peers)) {
-                loads.fill();
+        List<RedisLoads> peers = List.of(
+                loads(startPeer(CostReport.SYNCED_PEER, peer.program(), Appending.ALWAYS)),
+                loads(startPeer("peer, in memory", peer.program(), Appending.NO)));
+        for (List<Row<RedisLoads>> rows :
+                List.of(selected(RedisLoads.SMALL_VALUES), selected(RedisLoads.LARGE_VALUES))) {
+            warmUp(rows, builds);
+            for (Row<RedisLoads> row : rows) {
+                report.add(row.title(), compare(row, options().turns(), builds, peers));
             }
         }
-        measureCommands(selected(Row.SET, Row.CONTENDED_ONE), builds, peers, report);
-        measureCommands(selected(Row.ZINCRBY, Row.SETBIT), builds, peers, report);
         Map<String, Long> peaks = new LinkedHashMap<>();
         for (RedisLoads loads : Iterables.concat(builds, peers)) {
             peaks.put(loads.server().name(), loads.server().peakResidentBytes());
         }
-        for (Row row : selected(Row.DBSIZE, Row.BULK)) {
-            report.add(row, measure(row, longTurns(), builds, peers));
+        for (Row<RedisLoads> row : selected(RedisLoads.MANY_KEYS)) {
+            report.add(row.title(), compare(row, longTurns(), builds, peers));
         }
-        if (rows.contains(Row.MEMORY)) {
+        if (options().rows().contains(MEMORY)) {
             report.addMemory(peaks);
         }
     }
 
-    private void measureCommands(List<Row> commands, List<RedisLoads> builds, List<RedisLoads> peers, CostReport report)
-            throws IOException, InterruptedException {
-        // Cycles through the loads, because each one deoptimizes code that was compiled for the others.
-        for (int turn = 0; turn < options.warmupTurns(); turn++) {
-            for (Row row : commands) {
-                warmUp(row, builds);
-            }
-        }
-        for (Row row : commands) {
-            report.add(row, measure(row, options.turns(), builds, row.usesJavaClient() ? List.of() : peers));
-        }
-    }
-
-    private List<Row> selected(Row first, Row last) {
-        return EnumSet.range(first, last).stream().filter(rows::contains).toList();
-    }
-
-    private static void warmUp(Row row, List<RedisLoads> builds) throws IOException, InterruptedException {
-        for (RedisLoads loads : builds) {
-            loads.prepare(row);
-            loads.measure(row);
-        }
-    }
-
-    /** Runs a load once without measuring it, and then returns the medians by server name. */
-    private Map<String, Sample> measure(Row row, int buildTurns, List<RedisLoads> builds, List<RedisLoads> peers)
+    /** Runs a load once without measuring it, which also creates its keys. Then returns the medians by server name. */
+    private Map<String, Sample> compare(
+            Row<RedisLoads> row, int buildTurns, List<RedisLoads> builds, List<RedisLoads> peers)
             throws IOException, InterruptedException {
         // A bulk load would add keys, and runs the same code as pipelined SETs.
-        warmUp(row == Row.BULK ? Row.SET_PIPELINED : row, builds.reversed());
-        ListMultimap<String, Sample> samples = LinkedListMultimap.create();
-        for (RedisLoads loads : Iterables.concat(alternate(builds, buildTurns), alternate(peers, longTurns()))) {
-            loads.prepare(row);
-            samples.put(loads.server().name(), loads.measure(row));
-        }
-        return Sample.medians(samples);
+        measure(
+                row.equals(RedisLoads.BULK) ? RedisLoads.SET_PIPELINED : row,
+                Iterables.concat(peers, builds.reversed()));
+        return measure(row, Iterables.concat(alternate(builds, buildTurns), alternate(peers, longTurns())));
     }
 
     private int longTurns() {
-        return Math.min(options.turns(), MAX_LONG_TURNS);
+        return Math.min(options().turns(), MAX_LONG_TURNS);
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.cost;
 
+import io.murmur.benchmarks.common.Build;
 import io.murmur.benchmarks.common.Results;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,8 +11,6 @@ import java.util.function.ToDoubleFunction;
 
 /** Formats the result tables. The current build's figures are followed by their ratio to the baseline. */
 final class CostReport {
-    static final String CURRENT = "Murmur";
-    static final String BASELINE = "baseline";
     static final String SYNCED_PEER = "peer, synced";
 
     private final Results page;
@@ -25,10 +24,10 @@ final class CostReport {
     }
 
     /** Adds a line for each server. */
-    void add(Row row, Map<String, Sample> servers) {
+    void add(String load, Map<String, Sample> servers) {
         servers.forEach((server, sample) -> {
-            page.row(cells(row.title(), server, servers).toArray());
-            page.fact(fields("cost", row.title(), server, sample));
+            page.row(cells(load, server, servers).toArray());
+            page.fact(fields("cost", load, server, sample));
         });
     }
 
@@ -37,7 +36,7 @@ final class CostReport {
         page.header("server", "peak resident memory (VmHWM) of the largest process, MiB");
         servers.forEach((server, bytes) -> {
             page.row(server, cell("%,.0f", server, servers, peak -> peak / (double) (1 << 20)));
-            Map<String, Object> fields = fields("cost", Row.MEMORY.title(), server);
+            Map<String, Object> fields = fields("cost", "peak resident memory", server);
             fields.put("peakResidentBytes", bytes);
             page.fact(fields);
         });
@@ -57,8 +56,8 @@ final class CostReport {
     /** Formats one figure of a server, followed by its ratio to the baseline for the current build. */
     static <T> String cell(String format, String server, Map<String, T> servers, ToDoubleFunction<T> metric) {
         double figure = metric.applyAsDouble(Objects.requireNonNull(servers.get(server)));
-        T baseline = servers.get(BASELINE);
-        return baseline != null && server.equals(CURRENT)
+        T baseline = servers.get(Build.BASELINE);
+        return baseline != null && server.equals(Build.CURRENT)
                 ? String.format(Locale.ROOT, format + " (%.3f×)", figure, figure / metric.applyAsDouble(baseline))
                 : String.format(Locale.ROOT, format, figure);
     }

@@ -1,5 +1,6 @@
 package io.murmur.benchmarks.cost;
 
+import io.murmur.benchmarks.common.ClusterOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,20 +12,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToIntFunction;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisClientConfig;
 
 /** A number of Jedis connections, each with its own thread, that are spread over some ports of a server. */
 record JedisClients(Server server, int connections, List<Integer> ports) {
-    private static final JedisClientConfig CLIENT = DefaultJedisClientConfig.builder()
-            .serverDefaultProtocol()
-            .timeoutMillis(60_000)
-            .build();
-
-    static Jedis connect(int port) {
-        return new Jedis("127.0.0.1", port, CLIENT);
-    }
 
     /**
      * Repeats an operation on each connection, at least once. All connections stop at the same time, so that they
@@ -55,7 +46,7 @@ record JedisClients(Server server, int connections, List<Integer> ports) {
     /** Returns the operation's latencies in nanoseconds. */
     private static List<Long> repeatUntil(long endNanos, int port, ToIntFunction<Jedis> operation, LongAdder calls) {
         List<Long> latencies = new ArrayList<>();
-        try (Jedis redis = connect(port)) {
+        try (Jedis redis = ClusterOptions.connectRedis(port)) {
             do {
                 long start = System.nanoTime();
                 calls.add(operation.applyAsInt(redis));

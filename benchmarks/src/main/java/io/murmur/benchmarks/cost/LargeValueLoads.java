@@ -1,16 +1,16 @@
 package io.murmur.benchmarks.cost;
 
 import com.google.common.base.Verify;
+import io.murmur.benchmarks.common.ClusterOptions;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 
-/** Defines the rows in which all connections change one large collection or bitmap, through the first node. */
+/** Runs the loads in which all connections change one large collection or bitmap, through the first node. */
 final class LargeValueLoads {
     private static final int CLIENTS = 32;
     private static final int MEMBERS = 100_000;
@@ -31,20 +31,52 @@ final class LargeValueLoads {
         this.value = value;
     }
 
-    /** Creates the value of a row, unless it exists. */
-    void prepare(Row row) throws IOException, InterruptedException {
-        String key = key(row);
-        try (Jedis redis = JedisClients.connect(members.server().port())) {
-            if (redis.exists(key)) {
-                return;
-            }
-            switch (row) {
-                case ZINCRBY -> batches(MEMBERS).forEach(batch -> redis.zadd(key, randomScores(batch)));
-                case SADD -> batches(MEMBERS).forEach(batch -> redis.sadd(key, batch));
-                case QUEUE -> members.pipe(JOBS, number -> List.of("RPUSH", key, value));
-                case XADD -> members.pipe(STREAM_ENTRIES, number -> List.of("XADD", key, "*", "job", value));
-                case SETBIT -> redis.setbit(key, BITS - 1, true);
-                default -> throw new IllegalArgumentException("the row " + row + " has no large value");
+    /** Increments the scores of random members. */
+    Sample zincrby() throws IOException, InterruptedException {
+        String key = "large:zincrby";
+        createIfAbsent(key, redis -> batches(MEMBERS).forEach(batch -> redis.zadd(key, randomScores(batch))));
+        return members.timed(1, "ZINCRBY", key, RANDOM, "member:" + RANDOM);
+    }
+
+    Sample sadd() throws IOException, InterruptedException {
+        String key = "large:sadd";
+        createIfAbsent(key, redis -> batches(MEMBERS).forEach(batch -> redis.sadd(key, batch)));
+        return newMembers.timed(1, "SADD", key, "joined:" + RANDOM);
+    }
+
+    Sample queue() throws IOException, InterruptedException {
+        String key = "large:queue";
+        createIfAbsent(key, redis -> members.pipe(JOBS, number -> List.of("RPUSH", key, value)));
+        return members.repeat(2, redis -> {
+            redis.rpush(key, value);
+            Verify.verify(value.equals(redis.lpop(key)), "LPOP did not return a job");
+        });
+    }
+
+    Sample xadd() throws IOException, InterruptedException {
+        String key = "large:xadd";
+        createIfAbsent(key, redis -> members.pipe(STREAM_ENTRIES, number -> List.of("XADD", key, "*", "job", value)));
+        return members.timed(1, "XADD", key, "MAXLEN", "~", "" + STREAM_ENTRIES, "*", "job", value);
+    }
+
+    Sample setbit() throws IOException, InterruptedException {
+        String key = "large:setbit";
+        createIfAbsent(key, redis -> redis.setbit(key, BITS - 1, true));
+        return members.repeat(1, redis -> {
+            // redis-benchmark pads numbers with zeros, which an offset must not have.
+            ThreadLocalRandom random = ThreadLocalRandom.current();
+            redis.setbit(key, random.nextInt(BITS), random.nextBoolean());
+        });
+    }
+
+    private interface Creator {
+        void create(Jedis redis) throws IOException, InterruptedException;
+    }
+
+    private void createIfAbsent(String key, Creator creator) throws IOException, InterruptedException {
+        try (Jedis redis = ClusterOptions.connectRedis(members.server().port())) {
+            if (!redis.exists(key)) {
+                creator.create(redis);
             }
         }
     }
@@ -64,31 +96,5 @@ final class LargeValueLoads {
             scores.put(name, (double) Math.floorMod(name.hashCode() * 0x9E3779B9, MEMBERS));
         }
         return scores;
-    }
-
-    /** Takes one measurement. */
-    Sample measure(Row row) throws IOException, InterruptedException {
-        String key = key(row);
-        return switch (row) {
-            case ZINCRBY -> members.timed(1, "ZINCRBY", key, RANDOM, "member:" + RANDOM);
-            case SADD -> newMembers.timed(1, "SADD", key, "joined:" + RANDOM);
-            case QUEUE ->
-                members.repeat(2, redis -> {
-                    redis.rpush(key, value);
-                    Verify.verify(value.equals(redis.lpop(key)), "LPOP did not return a job");
-                });
-            case XADD -> members.timed(1, "XADD", key, "MAXLEN", "~", "" + STREAM_ENTRIES, "*", "job", value);
-            case SETBIT ->
-                members.repeat(1, redis -> {
-                    // redis-benchmark pads numbers with zeros, which an offset must not have.
-                    ThreadLocalRandom random = ThreadLocalRandom.current();
-                    redis.setbit(key, random.nextInt(BITS), random.nextBoolean());
-                });
-            default -> throw new IllegalArgumentException("the row " + row + " has no large value");
-        };
-    }
-
-    private static String key(Row row) {
-        return "large:" + row.name().toLowerCase(Locale.ROOT);
     }
 }

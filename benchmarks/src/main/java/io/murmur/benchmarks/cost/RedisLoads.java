@@ -15,7 +15,7 @@ import redis.clients.jedis.resps.ScanResult;
  * of keys, so that the number of live keys stays constant: strings, hashes, and temporary keys that expire or are
  * deleted.
  */
-final class RedisLoads {
+final class RedisLoads implements RowBenchmark.Loads {
     /** {@code redis-benchmark} replaces each occurrence with a different random number of the same length. */
     static final String RANDOM = "__rand_int__";
 
@@ -35,6 +35,81 @@ final class RedisLoads {
     private static final int PUT_ALL_ENTRIES = 100;
     private static final int CONTENDING_CLIENTS = 16;
 
+    /** The count is fixed, because the cost falls steeply during JIT warm-up. */
+    static final Row<RedisLoads> COLD = Row.of(
+            "cold",
+            "first 40,000 SETs",
+            loads -> loads.generator.random(COLD_SETS, 1, "SET", STRING + RANDOM, loads.value));
+
+    static final Row<RedisLoads> SET_PIPELINED = Row.of(
+            "set-pipelined",
+            "SET, 16 in a pipeline",
+            loads -> loads.strings().timed(PIPELINED, "SET", STRING + RANDOM, loads.value));
+
+    static final List<Row<RedisLoads>> SMALL_VALUES = List.of(
+            Row.of("set", "SET", loads -> loads.strings().timed(1, "SET", STRING + RANDOM, loads.value)),
+            Row.of("get", "GET", loads -> loads.strings().timed(1, "GET", STRING + RANDOM)),
+            SET_PIPELINED,
+            Row.of(
+                    "get-pipelined",
+                    "GET, 16 in a pipeline",
+                    loads -> loads.strings().timed(PIPELINED, "GET", STRING + RANDOM)),
+            Row.of("mget", "MGET of 20 keys", RedisLoads::mget),
+            new Row<>("put", "put of the Java client", loads -> loads.put(1), Server::isMurmur),
+            new Row<>(
+                    "put-all",
+                    "putAll of the Java client, per entry of 100",
+                    loads -> loads.put(PUT_ALL_ENTRIES),
+                    Server::isMurmur),
+            Row.of(
+                    "hot-key",
+                    "SET or GET of one key, all nodes",
+                    loads -> loads.strings()
+                            .repeat(CONTENDING_CLIENTS, loads.server().ports(), loads::setOrGetHotKey)),
+            Row.of("setnx", "SET NX PX, key free", loads -> loads.setIfAbsent(TEMPORARY)),
+            Row.of("setnx-taken", "SET NX PX, key taken", loads -> loads.setIfAbsent(STRING)),
+            Row.of("del", "DEL, key exists", RedisLoads::deleteExisting),
+            Row.of("del-absent", "DEL, key absent", loads -> loads.strings().timed(1, "DEL", ABSENT + RANDOM)),
+            Row.of("hset", "HSET", loads -> loads.hset(1)),
+            Row.of("hset-pipelined", "HSET, 16 in a pipeline", loads -> loads.hset(PIPELINED)),
+            Row.of("limiter", "limiter script", RedisLoads::limitRate),
+            Row.of("incr", "INCR", loads -> loads.increment(1)),
+            Row.of("incr-pipelined", "INCR, 16 in a pipeline", loads -> loads.increment(PIPELINED)),
+            Row.of(
+                    "contended",
+                    "script on the same two keys, all nodes",
+                    loads -> loads.contend(loads.server().ports())),
+            Row.of(
+                    "contended-one",
+                    "script on the same two keys, one node",
+                    loads -> loads.contend(List.of(loads.server().port()))));
+
+    static final List<Row<RedisLoads>> LARGE_VALUES = List.of(
+            Row.of("zincrby", "ZINCRBY, one sorted set of 100,000", loads -> loads.largeValues.zincrby()),
+            Row.of("sadd", "SADD of new members, one set of 100,000", loads -> loads.largeValues.sadd()),
+            Row.of("queue", "RPUSH and LPOP, one list of 20,000", loads -> loads.largeValues.queue()),
+            Row.of("xadd", "XADD MAXLEN ~ 10000, one stream", loads -> loads.largeValues.xadd()),
+            Row.of("setbit", "SETBIT, one bitmap of 1 MB", loads -> loads.largeValues.setbit()));
+
+    static final Row<RedisLoads> BULK = Row.of(
+            "bulk",
+            "SETs of new keys over one connection",
+            loads -> loads.set("bulk" + loads.bulkLoads++ + ":", loads.bulkKeys, loads.value));
+
+    static final List<Row<RedisLoads>> MANY_KEYS = List.of(
+            Row.of(
+                    "dbsize",
+                    "DBSIZE",
+                    loads -> loads.repeat(
+                            redis -> Verify.verify(redis.dbSize() >= 2L * loads.keys, "DBSIZE is too low"))),
+            Row.of(
+                    "keys",
+                    "KEYS, no match",
+                    loads -> loads.repeat(
+                            redis -> verifyNoMatch(redis.keys(ABSENT + "*").size()))),
+            Row.of("scan", "full SCAN, no match", loads -> loads.repeat(RedisLoads::scan)),
+            BULK);
+
     private final LoadGenerator generator;
     private final int keys;
     private final String value;
@@ -44,6 +119,7 @@ final class RedisLoads {
     /** The value that the strings were last filled with. */
     private String filledValue = "";
 
+    private boolean hasHashes;
     private int bulkLoads;
 
     RedisLoads(LoadGenerator generator, int keys, int valueBytes, int bulkKeys) {
@@ -54,65 +130,61 @@ final class RedisLoads {
         this.largeValues = new LargeValueLoads(generator, value);
     }
 
-    Server server() {
+    @Override
+    public Server server() {
         return generator.server();
     }
 
-    /** Creates all strings and hashes. */
-    void fill() throws IOException, InterruptedException {
-        prepare(Row.SET);
-        generator.pipe(keys, number -> List.of("HSET", key(HASH, number), "field", "0"));
+    /** Returns the generator once all strings have their usual value. */
+    private LoadGenerator strings() throws IOException, InterruptedException {
+        return stringsOf(value);
     }
 
-    /** Creates the row's large value, or overwrites the strings if the row needs other values than they have. */
-    void prepare(Row row) throws IOException, InterruptedException {
-        String needed = row == Row.INCR || row == Row.INCR_PIPELINED ? "0" : value;
-        if (row.hasLargeValue()) {
-            largeValues.prepare(row);
-        } else if (!needed.equals(filledValue)) {
+    private LoadGenerator stringsOf(String needed) throws IOException, InterruptedException {
+        if (!needed.equals(filledValue)) {
             set(STRING, keys, needed);
             filledValue = needed;
         }
+        return generator;
     }
 
-    /** Takes one measurement. */
-    Sample measure(Row row) throws IOException, InterruptedException {
-        return switch (row) {
-            // The count is fixed, because the cost falls steeply during JIT warm-up.
-            case COLD -> generator.random(COLD_SETS, 1, "SET", STRING + RANDOM, value);
-            case SET -> generator.timed(1, "SET", STRING + RANDOM, value);
-            case GET -> generator.timed(1, "GET", STRING + RANDOM);
-            case SET_PIPELINED -> generator.timed(PIPELINED, "SET", STRING + RANDOM, value);
-            case GET_PIPELINED -> generator.timed(PIPELINED, "GET", STRING + RANDOM);
-            case MGET -> generator.timed(1, ("MGET" + (" " + STRING + RANDOM).repeat(MGET_KEYS)).split(" ", -1));
-            case PUT -> generator.put(1, number -> key(STRING, number), value);
-            case PUT_ALL -> generator.put(PUT_ALL_ENTRIES, number -> key(STRING, number), value);
-            case HOT_KEY -> generator.repeat(CONTENDING_CLIENTS, server().ports(), this::setOrGetHotKey);
-            case SETNX -> generator.timed(1, "SET", TEMPORARY + RANDOM, "1", "NX", "PX", "50");
-            case SETNX_TAKEN -> generator.timed(1, "SET", STRING + RANDOM, "1", "NX", "PX", "50");
-            case DEL -> deleteExisting();
-            case DEL_ABSENT -> generator.timed(1, "DEL", ABSENT + RANDOM);
-            case HSET -> generator.timed(1, "HSET", HASH + RANDOM, "field", RANDOM);
-            case HSET_PIPELINED -> generator.timed(PIPELINED, "HSET", HASH + RANDOM, "field", RANDOM);
-            case LIMITER ->
-                generator.timed(1, "EVALSHA", generator.loadScript(LIMITER), "1", TEMPORARY + RANDOM, "1000");
-            case INCR -> generator.timed(1, "INCR", STRING + RANDOM);
-            case INCR_PIPELINED -> generator.timed(PIPELINED, "INCR", STRING + RANDOM);
-            case CONTENDED -> contend(server().ports());
-            case CONTENDED_ONE -> contend(List.of(server().port()));
-            case DBSIZE -> repeat(redis -> Verify.verify(redis.dbSize() >= 2L * keys, "DBSIZE is too low"));
-            case KEYS -> repeat(redis -> verifyNoMatch(redis.keys(ABSENT + "*").size()));
-            case SCAN -> repeat(RedisLoads::scan);
-            case BULK -> set("bulk" + bulkLoads++ + ":", bulkKeys, value);
-            case ZINCRBY, SADD, QUEUE, XADD, SETBIT -> largeValues.measure(row);
-            case MEMORY -> throw new IllegalArgumentException("the row " + row + " has no load");
-        };
+    /** Returns the generator once all strings and hashes exist. */
+    private LoadGenerator stringsAndHashes() throws IOException, InterruptedException {
+        if (!hasHashes) {
+            generator.pipe(keys, number -> List.of("HSET", key(HASH, number), "field", "0"));
+            hasHashes = true;
+        }
+        return strings();
+    }
+
+    private Sample mget() throws IOException, InterruptedException {
+        return strings().timed(1, ("MGET" + (" " + STRING + RANDOM).repeat(MGET_KEYS)).split(" ", -1));
+    }
+
+    private Sample put(int entriesPerRequest) throws IOException, InterruptedException {
+        return strings().put(entriesPerRequest, number -> key(STRING, number), value);
+    }
+
+    private Sample setIfAbsent(String prefix) throws IOException, InterruptedException {
+        return strings().timed(1, "SET", prefix + RANDOM, "1", "NX", "PX", "50");
+    }
+
+    private Sample hset(int pipelined) throws IOException, InterruptedException {
+        return stringsAndHashes().timed(pipelined, "HSET", HASH + RANDOM, "field", RANDOM);
+    }
+
+    private Sample limitRate() throws IOException, InterruptedException {
+        return strings().timed(1, "EVALSHA", generator.loadScript(LIMITER), "1", TEMPORARY + RANDOM, "1000");
+    }
+
+    private Sample increment(int pipelined) throws IOException, InterruptedException {
+        return stringsOf("0").timed(pipelined, "INCR", STRING + RANDOM);
     }
 
     private Sample deleteExisting() throws IOException, InterruptedException {
         int count = Math.min(keys, MAX_DELETIONS);
         set(TEMPORARY, count, "1");
-        return generator.sequential(count, "DEL", TEMPORARY + RANDOM);
+        return strings().sequential(count, "DEL", TEMPORARY + RANDOM);
     }
 
     private void setOrGetHotKey(Jedis redis) {
@@ -124,12 +196,12 @@ final class RedisLoads {
     }
 
     private Sample contend(List<Integer> ports) throws IOException, InterruptedException {
-        return generator.repeat(
-                CONTENDING_CLIENTS, ports, redis -> redis.eval(TRANSFER, 2, "{account}:from", "{account}:to"));
+        return strings()
+                .repeat(CONTENDING_CLIENTS, ports, redis -> redis.eval(TRANSFER, 2, "{account}:from", "{account}:to"));
     }
 
     private Sample repeat(Consumer<Jedis> operation) throws IOException, InterruptedException {
-        return generator.repeat(1, server().ports(), operation);
+        return stringsAndHashes().repeat(1, server().ports(), operation);
     }
 
     private static void scan(Jedis redis) {

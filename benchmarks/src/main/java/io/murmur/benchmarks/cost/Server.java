@@ -1,14 +1,14 @@
 package io.murmur.benchmarks.cost;
 
+import io.murmur.benchmarks.common.Build;
 import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.benchmarks.common.Counters;
 import io.murmur.benchmarks.memory.ProcessMemory;
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.OriginalRedis;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The Redis ports and the processes of a cluster or a single server.
@@ -25,19 +25,20 @@ record Server(String name, List<Integer> ports, List<String> seeds, List<Process
                 name,
                 IntStream.range(0, nodes.size()).mapToObj(nodes::respPort).toList(),
                 ClusterOptions.addresses(nodes),
-                IntStream.range(0, nodes.size())
-                        .mapToObj(node -> nodes.process(node).toHandle())
-                        .toList());
+                ClusterOptions.processes(nodes));
     }
 
-    static Server of(String name, RedisProcesses redis) {
-        return new Server(name, List.of(redis.port()), redis.handles());
+    static Server of(String name, OriginalRedis redis) {
+        return new Server(name, List.of(redis.port()), List.of(redis.process()));
     }
 
-    /** Returns the current build, followed by the baseline if there is one. */
-    static List<Server> ofBuilds(LocalCluster current, @Nullable LocalCluster baseline) {
-        Server first = of(CostReport.CURRENT, current);
-        return baseline == null ? List.of(first) : List.of(first, of(CostReport.BASELINE, baseline));
+    /** Returns whether Murmur's Java client can connect. */
+    boolean isMurmur() {
+        return !seeds.isEmpty();
+    }
+
+    boolean isCurrentBuild() {
+        return name.equals(Build.CURRENT);
     }
 
     /** Returns the port of the first node. */
@@ -47,13 +48,7 @@ record Server(String name, List<Integer> ports, List<String> seeds, List<Process
 
     /** Returns the total CPU time of all processes. Throws if one has exited. */
     double cpuMicros() throws IOException {
-        Duration total = Duration.ZERO;
-        for (ProcessHandle process : processes) {
-            total = total.plus(process.info()
-                    .totalCpuDuration()
-                    .orElseThrow(() -> new IOException("a process of " + name + " has exited; see its log in --data")));
-        }
-        return total.toNanos() / 1000.0;
+        return Counters.cpuSeconds(processes) * 1e6;
     }
 
     /** Returns the highest peak resident memory of any process. */

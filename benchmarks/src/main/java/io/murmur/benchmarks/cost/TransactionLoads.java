@@ -8,9 +8,10 @@ import static redis.clients.jedis.Protocol.Command.SET;
 import static redis.clients.jedis.Protocol.Command.XADD;
 import static redis.clients.jedis.Protocol.Command.ZADD;
 
+import io.murmur.benchmarks.common.ClusterOptions;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -21,20 +22,39 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol.Command;
 
-/** Defines the load of each {@link TransactionRow}, and runs it on one server. Each turn uses new keys. */
-final class TransactionLoads {
+/**
+ * Defines the rows of {@code bench transactions}, and runs them on one server. Each turn uses new keys, and throws a
+ * {@link com.google.common.base.VerifyException} if the data contradicts the replies.
+ */
+final class TransactionLoads implements RowBenchmark.Loads {
     private static final int CLIENTS = 32;
     private static final int KEYS = 100_000;
 
     /** Twice the concurrency of three workers. */
     private static final int MIN_BACKLOG = 300;
 
+    static final List<Row<TransactionLoads>> ROWS = List.of(
+            Row.of("incr", "INCR of one key, 100 in a pipeline", loads -> loads.pipeline(INCR)),
+            Row.of("rpush", "RPUSH to one key, 100 in a pipeline", loads -> loads.pipeline(RPUSH)),
+            Row.of("xadd", "XADD to one key, 100 in a pipeline", loads -> loads.pipeline(XADD)),
+            Row.of("zadd", "ZADD to one key, 100 in a pipeline", loads -> loads.pipeline(ZADD)),
+            Row.of("bullmq-drain", "BullMQ drains a backlog, one node", loads -> loads.drain(loads.firstPort())),
+            Row.of(
+                    "bullmq-drain-all",
+                    "BullMQ drains a backlog, all nodes",
+                    loads -> loads.drain(loads.server.ports())),
+            Row.of("mset", "MSET of 20 random keys", TransactionLoads::mset),
+            Row.of("multi", "MULTI on three random keys", TransactionLoads::multi),
+            Row.of("lists", "MULTI on 2 to 5 of 200 lists, all nodes", TransactionLoads::lists),
+            Row.of("bullmq-add", "BullMQ adds one job after another", TransactionLoads::addJobs),
+            Row.of("large-multi", "MULTI of 800 HINCRBY", TransactionLoads::largeMulti));
+
     private final Server server;
     private final BullMq bullMq;
     private final Duration time;
 
-    /** The last measured throughput of each row. */
-    private final Map<TransactionRow, Double> rates = new EnumMap<>(TransactionRow.class);
+    /** The last measured throughput of job workers, by their ports. */
+    private final Map<List<Integer>, Double> drainRates = new HashMap<>();
 
     private final AtomicLong ids = new AtomicLong();
     private int turn;
@@ -45,47 +65,52 @@ final class TransactionLoads {
         this.time = time;
     }
 
-    Server server() {
+    @Override
+    public Server server() {
         return server;
     }
 
-    /**
-     * Takes one measurement, and then verifies the server's data.
-     *
-     * @throws com.google.common.base.VerifyException if the data contradicts the replies
-     */
-    Sample measure(TransactionRow row) throws IOException, InterruptedException {
-        turn++;
-        List<Integer> first = List.of(server.port());
-        List<Integer> all = server.ports();
-        Sample sample = switch (row) {
-            case INCR -> pipeline(INCR);
-            case RPUSH -> pipeline(RPUSH);
-            case XADD -> pipeline(XADD);
-            case ZADD -> pipeline(ZADD);
-            case BULLMQ_DRAIN -> bullMq.drain(server, first, "queue" + turn, backlog(row));
-            case BULLMQ_DRAIN_ALL -> bullMq.drain(server, all, "queue" + turn, backlog(row));
-            case MSET -> repeat(CLIENTS, first, (log, redis) -> log.mset(redis, random(SET, 20, KEYS)));
-            case MULTI ->
-                repeat(CLIENTS, first, (log, redis) -> log.multi(redis, List.of(any(HSET), any(INCR), any(SET))));
-            case LISTS -> repeat(CLIENTS, all, (log, redis) -> log.multi(redis, random(RPUSH, between(2, 5), 200)));
-            case BULLMQ_ADD -> bullMq.add(server, "queue" + turn, time);
-            case LARGE_MULTI ->
-                repeat(1, first, (log, redis) -> log.multi(redis, on(HINCRBY, IntStream.range(0, 800))));
-        };
-        rates.put(row, sample.callsPerSecond());
+    /** Drains a backlog that takes about one turn. */
+    private Sample drain(List<Integer> ports) throws IOException {
+        int backlog = Math.max(MIN_BACKLOG, (int) (drainRates.getOrDefault(ports, 0.0) * time.toMillis() / 1000));
+        Sample sample = bullMq.drain(server, ports, newQueueName(), backlog);
+        drainRates.put(ports, sample.callsPerSecond());
         return sample;
     }
 
-    /** Returns the number of jobs that takes about one turn to drain. */
-    private int backlog(TransactionRow row) {
-        return Math.max(MIN_BACKLOG, (int) (rates.getOrDefault(row, 0.0) * time.toMillis() / 1000));
+    private Sample addJobs() throws IOException {
+        return bullMq.add(server, newQueueName(), time);
+    }
+
+    private String newQueueName() {
+        turn++;
+        return "queue" + turn;
+    }
+
+    private Sample mset() throws IOException, InterruptedException {
+        return repeat(CLIENTS, firstPort(), (log, redis) -> log.mset(redis, random(SET, 20, KEYS)));
+    }
+
+    private Sample multi() throws IOException, InterruptedException {
+        return repeat(CLIENTS, firstPort(), (log, redis) -> log.multi(redis, List.of(any(HSET), any(INCR), any(SET))));
+    }
+
+    private Sample lists() throws IOException, InterruptedException {
+        return repeat(CLIENTS, server.ports(), (log, redis) -> log.multi(redis, random(RPUSH, between(2, 5), 200)));
+    }
+
+    private Sample largeMulti() throws IOException, InterruptedException {
+        return repeat(1, firstPort(), (log, redis) -> log.multi(redis, on(HINCRBY, IntStream.range(0, 800))));
+    }
+
+    private List<Integer> firstPort() {
+        return List.of(server.port());
     }
 
     private Sample pipeline(Command command) throws IOException, InterruptedException {
         return repeat(
                 1,
-                List.of(server.port()),
+                firstPort(),
                 (log, redis) -> log.pipeline(
                         redis,
                         Stream.generate(() -> write(command, 0)).limit(100).toList()));
@@ -93,10 +118,11 @@ final class TransactionLoads {
 
     private Sample repeat(int connections, List<Integer> ports, ToIntBiFunction<WriteLog, Jedis> operation)
             throws IOException, InterruptedException {
+        turn++;
         WriteLog log = new WriteLog();
         Sample sample =
                 new JedisClients(server, connections, ports).repeat(time, redis -> operation.applyAsInt(log, redis));
-        try (Jedis redis = JedisClients.connect(server.ports().getLast())) {
+        try (Jedis redis = ClusterOptions.connectRedis(server.ports().getLast())) {
             log.verify(redis);
         }
         return sample.withErrors(log.errors());

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 
+import io.murmur.benchmarks.common.Build;
 import io.murmur.benchmarks.common.Results;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,22 +27,22 @@ final class TransactionsReport {
     }
 
     /** Adds a line for each server. */
-    void add(TransactionRow row, Map<String, Sample> servers) {
+    void add(String load, Map<String, Sample> servers) {
         Sample peer = servers.get(CostReport.SYNCED_PEER);
         servers.forEach((server, sample) -> {
             Map<String, Long> errors = sample.errors().stream()
                     .collect(groupingBy(message -> message.split(" ", 2)[0], TreeMap::new, counting()));
-            List<String> cells = new ArrayList<>(CostReport.cells(row.title(), server, servers));
+            List<String> cells = new ArrayList<>(CostReport.cells(load, server, servers));
             cells.add(
                     peer == null
                             ? ""
                             : String.format(Locale.ROOT, "%.3f", sample.callsPerSecond() / peer.callsPerSecond()));
             cells.add(errors.isEmpty() ? "0" : describe(errors));
             page.row(cells.toArray());
-            Map<String, Object> fields = CostReport.fields("transactions", row.title(), server, sample);
+            Map<String, Object> fields = CostReport.fields("transactions", load, server, sample);
             fields.put("errors", errors);
             page.fact(fields);
-            hasCurrentBuildFailed |= server.equals(CostReport.CURRENT) && !errors.isEmpty();
+            hasCurrentBuildFailed |= server.equals(Build.CURRENT) && !errors.isEmpty();
         });
     }
 

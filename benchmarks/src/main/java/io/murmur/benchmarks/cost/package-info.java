@@ -1,6 +1,6 @@
 /**
- * {@code bench cost} and {@code bench transactions}: the throughput and CPU time of Redis commands, compared with
- * Valkey and with another build of Murmur.
+ * {@code bench cost}, {@code transactions} and {@code scans}: the throughput and CPU time of commands, compared with
+ * Valkey and with another build of Murmur. To add a load, add a {@code Row} to the benchmark's list.
  */
 @NullMarked
 package io.murmur.benchmarks.cost;

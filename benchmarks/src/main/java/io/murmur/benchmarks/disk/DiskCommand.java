@@ -1,15 +1,15 @@
 package io.murmur.benchmarks.disk;
 
+import io.murmur.benchmarks.common.Benchmark;
+import io.murmur.benchmarks.common.Build;
+import io.murmur.benchmarks.common.BuildOptions;
 import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
 import io.murmur.benchmarks.driver.Workload;
 import io.murmur.benchmarks.driver.Workload.Distribution;
 import io.murmur.benchmarks.driver.Workload.Operation;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.Pipeline;
 
 /** Measures the bytes that a node writes to disk in a bulk load, and in the compactions that later reads cause. */
@@ -42,16 +40,11 @@ import redis.clients.jedis.Pipeline;
             "Waits for flushes and compactions, reads random keys, and waits again. Exits with 1 if the load wrote"
                     + " more than half of the baseline's bytes."
         })
-public final class DiskCommand extends Subcommand {
+public final class DiskCommand extends Benchmark {
 
     private static final double MAX_RATIO_TO_BASELINE = 0.5;
     private static final int KEY_BYTES = 20;
     private static final int CONNECTIONS = 32;
-    private static final int BASELINE_OFFSET = 100;
-    private static final JedisClientConfig CLIENT = DefaultJedisClientConfig.builder()
-            .serverDefaultProtocol()
-            .timeoutMillis(60_000)
-            .build();
 
     @Option(names = "--keys", defaultValue = "5000000", description = "number of keys (default: ${DEFAULT-VALUE})")
     private int keys;
@@ -71,54 +64,45 @@ public final class DiskCommand extends Subcommand {
             description = "reads after the load (default: ${DEFAULT-VALUE})")
     private int reads;
 
-    @Option(names = "--baseline", paramLabel = "FOLDER", description = "another built checkout of Murmur to measure")
-    private @Nullable Path baseline;
-
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private ResultOptions results = new ResultOptions();
+    private BuildOptions builds = new BuildOptions();
 
     /** The usage of one build since its start, at the end of each phase. */
     private record Run(NodeUsage loaded, NodeUsage read) {}
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (keys < 1 || pipeline < 1 || reads < 0 || valueBytes < 0) {
-            throw new IOException("--keys and --pipeline must be at least 1, and --reads and --value-bytes at least 0");
-        }
-        ClusterOptions.checkBaseline(baseline);
+    protected Results prepare() throws IOException {
+        require(
+                keys > 0 && pipeline > 0 && reads >= 0 && valueBytes >= 0,
+                "--keys and --pipeline must be at least 1, and --reads and --value-bytes at least 0");
         // Latency is not measured, and may be high on a busy machine.
-        cluster.addDefaults("timeouts.write=30s", "timeouts.read=30s");
-        Results page =
-                new Results(out(), "Bytes written to disk", String.join(" ", arguments()), cluster.description());
-        Map<String, Run> runs = new LinkedHashMap<>();
-        Run own = measure(cluster.start());
-        runs.put("Murmur", own);
-        Run base = baseline == null ? null : measure(cluster.startBuild(baseline, "baseline", BASELINE_OFFSET));
-        if (base != null) {
-            runs.put("baseline", base);
-        }
-        report(page, runs);
-        page.write(results.folder(), "disk");
-        return base == null
-                        || own.loaded().written()
-                                <= MAX_RATIO_TO_BASELINE * base.loaded().written()
-                ? 0
-                : 1;
+        cluster().addDefaults("timeouts.write=30s", "timeouts.read=30s");
+        return newPage("Bytes written to disk");
     }
 
-    private Run measure(LocalCluster started) throws IOException, InterruptedException {
+    @Override
+    protected boolean run(Results page) throws IOException, InterruptedException {
+        Map<String, Run> runs = new LinkedHashMap<>();
+        for (Build build : builds.all()) {
+            runs.put(build.name(), measure(build));
+        }
+        report(page, runs);
+        double[] written = runs.values().stream()
+                .mapToDouble(run -> run.loaded().written())
+                .toArray();
+        return builds.baseline() == null || written[0] <= MAX_RATIO_TO_BASELINE * written[1];
+    }
+
+    private Run measure(Build build) throws IOException, InterruptedException {
         Workload workload = new Workload(keys, KEY_BYTES, valueBytes, 1, Distribution.UNIFORM, 1);
-        try (LocalCluster nodes = started) {
-            NodeUsage empty = NodeUsage.of(nodes, cluster.data());
+        try (LocalCluster nodes = cluster().start(build)) {
+            NodeUsage empty = NodeUsage.of(nodes, cluster().data());
             send(nodes, workload.preload(), keys);
-            NodeUsage loaded = NodeUsage.whenIdle(nodes, cluster.data());
+            NodeUsage loaded = NodeUsage.whenIdle(nodes, cluster().data());
             send(nodes, workload.mix(0), reads);
             return new Run(
                     loaded.since(empty),
-                    NodeUsage.whenIdle(nodes, cluster.data()).since(empty));
+                    NodeUsage.whenIdle(nodes, cluster().data()).since(empty));
         }
     }
 
@@ -126,7 +110,7 @@ public final class DiskCommand extends Subcommand {
             throws IOException, InterruptedException {
         AtomicInteger remaining = new AtomicInteger(count);
         Callable<Boolean> connection = () -> {
-            try (Jedis redis = new Jedis("127.0.0.1", nodes.respPort(0), CLIENT)) {
+            try (Jedis redis = ClusterOptions.connectRedis(nodes.respPort(0))) {
                 for (int left = remaining.getAndAdd(-pipeline); left > 0; left = remaining.getAndAdd(-pipeline)) {
                     sendPipeline(redis, operations, Math.min(left, pipeline));
                 }

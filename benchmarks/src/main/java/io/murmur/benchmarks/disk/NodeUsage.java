@@ -1,12 +1,13 @@
 package io.murmur.benchmarks.disk;
 
+import io.murmur.benchmarks.common.ClusterOptions;
 import io.murmur.benchmarks.common.Counters;
 import io.murmur.benchmarks.memory.ProcessMemory;
 import io.murmur.cli.demo.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,22 +34,17 @@ record NodeUsage(
     private static final int WRITTEN_SECTORS_FIELD = 6;
 
     static NodeUsage of(LocalCluster nodes, Path data) throws IOException, InterruptedException {
-        double written = 0;
-        double cpuSeconds = 0;
+        List<ProcessHandle> processes = ClusterOptions.processes(nodes);
         double peakResident = 0;
-        for (int node = 0; node < nodes.size(); node++) {
-            ProcessHandle process = nodes.process(node).toHandle();
-            written += Counters.ofIo(process, "write_bytes");
-            cpuSeconds +=
-                    process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
+        for (ProcessHandle process : processes) {
             peakResident += ProcessMemory.peakResidentBytes(process);
         }
         int count = nodes.size();
         return new NodeUsage(
-                written / count,
+                Counters.averageWrittenBytes(nodes),
                 deviceBytes(data) / count,
                 Counters.averageMetric(nodes, "murmur_log_bytes_total"),
-                cpuSeconds / count,
+                Counters.cpuSeconds(processes) / count,
                 Counters.averageMetric(nodes, "murmur_sstables"),
                 Counters.averageMetric(nodes, "murmur_sstable_bytes"),
                 peakResident / count);

@@ -24,7 +24,7 @@ final class FaultyNodes implements AutoCloseable {
 
     private final FaultOptions options;
     private final PrintWriter out;
-    private final NetworkNamespaces networks;
+    private final NamedHosts hosts;
     private final LocalCluster cluster;
     private volatile Phase phase = Phase.now(WARM_UP);
 
@@ -32,16 +32,12 @@ final class FaultyNodes implements AutoCloseable {
             throws IOException, InterruptedException {
         this.options = options;
         this.out = out;
-        networks = new NetworkNamespaces(NODES);
-        cluster = new LocalCluster(data, PORT, NODES, NODES, flags, List.of(networks.jvmFlag()), networks);
+        hosts = new NamedHosts(NODES);
+        cluster = new LocalCluster(data, PORT, NODES, NODES, flags, List.of(hosts.jvmFlag()), hosts);
         try {
             cluster.prepareFolder();
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
-            Runtime.getRuntime().addShutdownHook(new Thread(networks::close, "remove-networks"));
-            cluster.startFounders();
-            for (int node = 0; node < NODES; node++) {
-                cluster.awaitReady(node);
-            }
+            cluster.startAndAwaitReady();
         } catch (IOException | InterruptedException e) {
             close();
             throw e;
@@ -100,7 +96,7 @@ final class FaultyNodes implements AutoCloseable {
                 phase = Phase.now(fault.title());
                 print(fault.description());
                 // Rotates the faults over the nodes.
-                fault.inject(cluster, networks, (injected + injected / faults.size()) % NODES);
+                fault.inject(cluster, hosts, (injected + injected / faults.size()) % NODES);
                 injected++;
                 options.rest();
                 print(progress.get());
@@ -120,6 +116,6 @@ final class FaultyNodes implements AutoCloseable {
     @Override
     public void close() {
         cluster.close();
-        networks.close();
+        hosts.close();
     }
 }

@@ -2,11 +2,9 @@ package io.murmur.benchmarks.hitratio;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.murmur.benchmarks.common.Benchmark;
 import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.AccessTrace;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
@@ -30,7 +28,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures the hit ratio of size-limited caches on real traces. */
@@ -41,14 +38,13 @@ import picocli.CommandLine.Option;
             "Measure the hit ratio of size-limited caches, compared with Caffeine and Redis.",
             "Replays each trace as cache-aside at QUORUM. Caffeine and Redis (allkeys-lfu) get capacity for the same"
                     + " keys and values.",
-            "Needs redis-server and redis-cli on the path. Exits with 0 if Murmur is always above Redis and at most one"
+            "Needs redis-server on the path. Exits with 0 if Murmur is always above Redis and at most one"
                     + " percentage point below Caffeine."
         },
         footer = {"", "Example: ./murmur bench hit-ratio --trace web07.trace.xz --trace web12.trace.xz"})
-public final class HitRatioCommand extends Subcommand {
+public final class HitRatioCommand extends Benchmark {
 
     private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
-    private static final int REDIS_PORT_OFFSET = 500;
 
     /** Number of requests between two samples of the cache size. */
     private static final int SAMPLE_INTERVAL = 1000;
@@ -83,12 +79,6 @@ public final class HitRatioCommand extends Subcommand {
             description = "minimum time to fill a cache, so that eviction keeps up (default: ${DEFAULT-VALUE})")
     private double turnoverSeconds;
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private ResultOptions results = new ResultOptions();
-
     /** A trace, with a size limit as a percentage of its distinct keys. */
     private record Run(String trace, Requests requests, int percent) {
 
@@ -106,17 +96,18 @@ public final class HitRatioCommand extends Subcommand {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException {
-        Results page = new Results(
-                out(),
+    protected Results prepare() throws IOException {
+        return newPage(
                 "Hit ratios of size-limited caches",
-                String.join(" ", arguments()),
-                cluster.description() + "; "
-                        + RedisProcesses.output(List.of("redis-server", "--version"))
-                                .strip() + "; hits in percent of requests, size in percent of the limit");
+                "hits in percent of requests, size in percent of the limit",
+                versionOf("redis-server"));
+    }
+
+    @Override
+    protected boolean run(Results page) throws IOException, InterruptedException, ExecutionException {
         page.header("trace", "limit, entries", "Murmur", "size", "Caffeine", "Redis", "size");
         boolean isMet = true;
-        try (LocalCluster nodes = cluster.start();
+        try (LocalCluster nodes = cluster().start();
                 MurmurClient client = ClusterOptions.connect(ClusterOptions.addresses(nodes));
                 ExecutorService threads = Executors.newCachedThreadPool()) {
             for (int percent : percents) {
@@ -131,12 +122,11 @@ public final class HitRatioCommand extends Subcommand {
                     replays.put(run, threads.submit(() -> replay(run, name, client, nodes)));
                 }
                 for (Map.Entry<Run, Future<Replay>> entry : replays.entrySet()) {
-                    isMet &= compare(entry.getKey(), entry.getValue().get(), nodes.port(0) + REDIS_PORT_OFFSET, page);
+                    isMet &= compare(entry.getKey(), entry.getValue().get(), page);
                 }
             }
         }
-        page.write(results.folder(), "hit-ratio");
-        return isMet ? 0 : 1;
+        return isMet;
     }
 
     /** Replays a trace against Murmur. The reported size is the first node's mean once the cache has filled up. */
@@ -174,10 +164,9 @@ public final class HitRatioCommand extends Subcommand {
         }
     }
 
-    private boolean compare(Run run, Replay replay, int redisPort, Results page)
-            throws IOException, InterruptedException {
+    private boolean compare(Run run, Replay replay, Results page) throws IOException, InterruptedException {
         Replay peer = RedisCache.replayHolding(
-                run.bytes(), run.requests, cluster.data().resolve("redis"), redisPort);
+                run.bytes(), run.requests, cluster().data().resolve("redis"));
         double murmur = run.percentOfRequests(replay.hits());
         double caffeine = run.percentOfRequests(caffeineHits(run));
         double redis = run.percentOfRequests(peer.hits());

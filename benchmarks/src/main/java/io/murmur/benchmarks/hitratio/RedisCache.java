@@ -1,6 +1,6 @@
 package io.murmur.benchmarks.hitratio;
 
-import io.murmur.benchmarks.common.RedisProcesses;
+import io.murmur.fixtures.OriginalRedis;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -17,13 +17,13 @@ final class RedisCache implements AutoCloseable {
     /** Pipeline depth for filling. It is small because buffered commands count against {@code maxmemory}. */
     private static final int PIPELINE = 16;
 
-    private final RedisProcesses server;
+    private final OriginalRedis server;
     private final Jedis redis;
     private final long emptyBytes;
 
-    private RedisCache(Requests requests, Path folder, int port) throws IOException, InterruptedException {
-        this.server = RedisProcesses.one(folder, port, RedisProcesses.Appending.NO);
-        this.redis = new Jedis("127.0.0.1", port);
+    private RedisCache(Requests requests, Path folder) throws IOException {
+        this.server = OriginalRedis.start(Path.of("redis-server"), folder);
+        this.redis = new Jedis("127.0.0.1", server.port());
         redis.configSet("maxmemory-policy", "allkeys-lfu");
         // Allocates the connection's buffers first, so that the baseline includes them.
         fill(requests.distinct());
@@ -32,10 +32,10 @@ final class RedisCache implements AutoCloseable {
     }
 
     /** Replays the trace with {@code maxmemory} tuned so that Redis holds about {@code payloadBytes} of data. */
-    static Replay replayHolding(long payloadBytes, Requests requests, Path folder, int port)
+    static Replay replayHolding(long payloadBytes, Requests requests, Path folder)
             throws IOException, InterruptedException {
         Replay estimate;
-        try (RedisCache redis = new RedisCache(requests, folder, port)) {
+        try (RedisCache redis = new RedisCache(requests, folder)) {
             // Filling is much faster than replaying, and gives a good first estimate.
             estimate = SizeLimitSearch.search(payloadBytes, 2 * payloadBytes, Replay::heldBytes, bound -> {
                 redis.reset(bound);
@@ -44,7 +44,7 @@ final class RedisCache implements AutoCloseable {
             });
         }
         return SizeLimitSearch.search(payloadBytes, estimate.bound(), Replay::heldBytes, bound -> {
-            try (RedisCache redis = new RedisCache(requests, folder, port)) {
+            try (RedisCache redis = new RedisCache(requests, folder)) {
                 redis.reset(bound);
                 int hits = 0;
                 for (int id : requests.ids()) {

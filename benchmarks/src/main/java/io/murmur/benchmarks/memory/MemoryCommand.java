@@ -1,22 +1,23 @@
 package io.murmur.benchmarks.memory;
 
+import io.murmur.benchmarks.common.Benchmark;
 import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.benchmarks.common.Counters;
 import io.murmur.benchmarks.common.MurmurTarget;
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.benchmarks.common.ResultOptions;
 import io.murmur.benchmarks.common.Results;
 import io.murmur.benchmarks.driver.ClosedLoop;
 import io.murmur.benchmarks.driver.LoadStatistics;
 import io.murmur.benchmarks.driver.Target;
 import io.murmur.benchmarks.driver.Workload;
 import io.murmur.benchmarks.driver.Workload.Operation;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
+import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -29,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
@@ -42,14 +42,12 @@ import redis.clients.jedis.Pipeline;
             "Measure resident memory per record, compared with Redis or Valkey.",
             "Fills a cluster in which every node holds every record in its row cache, and measures one idle node after"
                     + " a full garbage collection. Then does the same with one Redis that keeps nothing on disk.",
-            "Needs redis-server or valkey-server, and redis-cli on the path. Exits with 1 if some records were not in"
-                    + " memory."
+            "Needs redis-server or valkey-server on the path. Exits with 1 if some records were not in memory."
         })
-public final class MemoryCommand extends Subcommand {
+public final class MemoryCommand extends Benchmark {
 
     private static final int IN_FLIGHT = 512;
     private static final int PIPELINE = 1000;
-    private static final int PEER_OFFSET = 500;
     private static final int PROBES = 2000;
 
     /** The row cache's overhead per entry, plus a margin for uneven distribution over the shards. */
@@ -78,12 +76,6 @@ public final class MemoryCommand extends Subcommand {
             description = "idle time before each measurement (default: ${DEFAULT-VALUE})")
     private int settleSeconds;
 
-    @Mixin
-    private ResultOptions results = new ResultOptions();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
     /** The memory of a process before and after the records are loaded. */
     private record Measured(String name, ProcessMemory empty, ProcessMemory full) {
 
@@ -104,35 +96,32 @@ public final class MemoryCommand extends Subcommand {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (!peer.equals("redis") && !peer.equals("valkey")) {
-            throw new IOException("--peer must be redis or valkey, not '" + peer + "'");
-        }
-        cluster.addDefaults(
-                "storage.row-cache-bytes=" + (long) keys * (ROW_OVERHEAD_BYTES + keyBytes + valueBytes) + "B",
-                // Loading is not measured, and may be slow on a busy machine.
-                "timeouts.write=30s");
+    protected Results prepare() throws IOException {
+        require(peer.equals("redis") || peer.equals("valkey"), "--peer must be redis or valkey, not '" + peer + "'");
+        cluster()
+                .addDefaults(
+                        "storage.row-cache-bytes=" + (long) keys * (ROW_OVERHEAD_BYTES + keyBytes + valueBytes) + "B",
+                        // Loading is not measured, and may be slow on a busy machine.
+                        "timeouts.write=30s");
+        return newPage("Memory per record", versionOf(peer + "-server"));
+    }
+
+    @Override
+    protected boolean run(Results page) throws IOException, InterruptedException {
         Workload workload = new Workload(keys, keyBytes, valueBytes, 0, Workload.Distribution.UNIFORM, 1);
-        Results report = new Results(
-                out(),
-                "Memory per record",
-                String.join(" ", arguments()),
-                RedisProcesses.output(List.of(peer + "-server", "--version")).strip());
-        report.line("");
-        report.line(String.format(
+        page.line("");
+        page.line(String.format(
                 Locale.ROOT,
-                "%,d records of %d + %d bytes; %s; node JVMs with %s.",
+                "%,d records of %d + %d bytes; node JVMs with %s.",
                 keys,
                 keyBytes,
                 valueBytes,
-                cluster.description(),
                 jvmFlags()));
-        int peerPort;
+
         Measured node;
         long missing;
-        try (LocalCluster nodes = cluster.start()) {
+        try (LocalCluster nodes = cluster().start()) {
             ProcessHandle process = nodes.process(0).toHandle();
-            peerPort = nodes.port(0) + PEER_OFFSET;
             TimeUnit.SECONDS.sleep(settleSeconds);
             collectGarbage(process);
             ProcessMemory empty = ProcessMemory.of(process);
@@ -142,22 +131,20 @@ public final class MemoryCommand extends Subcommand {
             node = new Measured("Murmur, one node", empty, ProcessMemory.of(process));
             missing = countRowCacheMisses(nodes, workload);
         }
-        Measured redis = measureRedis(workload, peerPort);
-        report(report, node, redis);
-        report.write(results.folder(), "memory");
+        Measured redis = measureRedis(workload);
+        report(page, node, redis);
         if (missing > 0) {
-            report.line(missing + " of " + PROBES
+            page.line(missing + " of " + PROBES
                     + " reads missed the row cache; raise storage.row-cache-bytes with --set.");
-            return 1;
         }
-        return 0;
+        return missing <= 0;
     }
 
     /** Runs two full GCs in the node, because memory held by a {@code Cleaner} is freed only by the second. */
-    private static void collectGarbage(ProcessHandle node) throws IOException, InterruptedException {
+    private static void collectGarbage(ProcessHandle node) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         for (int run = 0; run < 2; run++) {
-            String output = RedisProcesses.output(List.of(jcmd, String.valueOf(node.pid()), "GC.run"));
+            String output = Processes.run(jcmd, String.valueOf(node.pid()), "GC.run");
             if (!output.contains("Command executed successfully")) {
                 throw new IOException("jcmd could not run a garbage collection in the node: " + output.strip());
             }
@@ -177,12 +164,7 @@ public final class MemoryCommand extends Subcommand {
     }
 
     private static long rowCacheHits(LocalCluster nodes) throws IOException, InterruptedException {
-        return String.valueOf(nodes.getText(0, "/metrics"))
-                .lines()
-                .filter(line -> line.startsWith("murmur_row_cache_hits_total"))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                .findAny()
-                .orElseThrow(() -> new IOException("cannot read the row-cache hits from the node's /metrics"));
+        return (long) Counters.metric(nodes, 0, "murmur_row_cache_hits_total");
     }
 
     /** Returns the JVM flags that the nodes inherit from this process. */
@@ -207,11 +189,11 @@ public final class MemoryCommand extends Subcommand {
         }
     }
 
-    private Measured measureRedis(Workload workload, int port) throws IOException, InterruptedException {
-        try (RedisProcesses server = RedisProcesses.one(
-                        peer + "-server", cluster.data().resolve("redis"), port, RedisProcesses.Appending.NO);
-                Jedis redis = new Jedis("127.0.0.1", port)) {
-            ProcessHandle process = server.handles().get(0);
+    private Measured measureRedis(Workload workload) throws IOException, InterruptedException {
+        try (OriginalRedis server = OriginalRedis.start(
+                        Path.of(peer + "-server"), cluster().data().resolve("redis"));
+                Jedis redis = ClusterOptions.connectRedis(server.port())) {
+            ProcessHandle process = server.process();
             ProcessMemory empty = ProcessMemory.of(process);
             Supplier<@Nullable Operation> all = workload.preload();
             for (int first = 0; first < keys; first += PIPELINE) {
@@ -231,11 +213,11 @@ public final class MemoryCommand extends Subcommand {
         }
     }
 
-    private void report(Results report, Measured node, Measured redis) {
+    private void report(Results page, Measured node, Measured redis) {
         double ratio = node.full.residentBytes() / (double) redis.full.residentBytes();
-        report.header("process", "empty MiB", "full MiB", "anonymous MiB", "bytes/record", "added bytes/record");
+        page.header("process", "empty MiB", "full MiB", "anonymous MiB", "bytes/record", "added bytes/record");
         for (Measured each : List.of(node, redis)) {
-            report.row(
+            page.row(
                     each.name,
                     mebibytes(each.empty.residentBytes()),
                     mebibytes(each.full.residentBytes()),
@@ -243,8 +225,8 @@ public final class MemoryCommand extends Subcommand {
                     String.format(Locale.ROOT, "%.0f", each.perRecord(keys)),
                     String.format(Locale.ROOT, "%.0f", each.addedPerRecord(keys)));
         }
-        report.line("");
-        report.line(String.format(
+        page.line("");
+        page.line(String.format(
                 Locale.ROOT,
                 "**Murmur uses %.2f times the total memory, and %.2f times the added memory per record.**",
                 ratio,
@@ -254,12 +236,12 @@ public final class MemoryCommand extends Subcommand {
         fields.put("records", keys);
         fields.put("keyBytes", keyBytes);
         fields.put("valueBytes", valueBytes);
-        fields.put("settings", cluster.description());
+        fields.put("settings", cluster().description());
         fields.put("jvm", jvmFlags());
         node.addTo(fields, "node", keys);
         redis.addTo(fields, peer, keys);
         fields.put("ratio", ratio);
-        report.fact(fields);
+        page.fact(fields);
     }
 
     private static String mebibytes(long bytes) {

@@ -1,10 +1,10 @@
 package io.murmur.benchmarks.near;
 
 import com.google.common.collect.Lists;
+import io.murmur.benchmarks.common.Benchmark;
 import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Counters;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +23,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures how quickly a near cache sees another client's delete, and how often it reads unchanged keys. */
@@ -35,7 +33,7 @@ import picocli.CommandLine.Option;
             "Measure the invalidation delay and the read load of a near cache, with all nodes up and with one killed.",
             "Exits with 1 if the p99 delay exceeds 20 ms, or 10,000 hot keys cause more than 1,400 reads per second."
         })
-public final class NearCommand extends Subcommand {
+public final class NearCommand extends Benchmark {
 
     private static final int DELETES = 1000;
     private static final int FILL_BATCH = 250;
@@ -53,21 +51,17 @@ public final class NearCommand extends Subcommand {
             description = "time for which reads are counted; each key is read every 30 s (default: ${DEFAULT-VALUE})")
     private int seconds;
 
-    @Mixin
-    private ResultOptions results = new ResultOptions();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
+    @Override
+    protected Results prepare() throws IOException {
+        require(seconds > 0, "--seconds must be at least 1");
+        return newPage("Near caches");
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (seconds < 1) {
-            throw new IOException("--seconds must be at least 1");
-        }
-        Results report = new Results(out(), "Near caches", String.join(" ", arguments()), cluster.description());
-        report.header("Nodes down", "Reads/s", "Delay p50, ms", "Delay p99, ms", "Delay max, ms");
+    protected boolean run(Results page) throws IOException, InterruptedException {
+        page.header("Nodes down", "Reads/s", "Delay p50, ms", "Delay p99, ms", "Delay max, ms");
         boolean isMet = true;
-        try (LocalCluster nodes = cluster.start();
+        try (LocalCluster nodes = cluster().start();
                 MurmurClient writing = ClusterOptions.connect(ClusterOptions.addresses(nodes));
                 MurmurClient reading = ClusterOptions.connect(ClusterOptions.addresses(nodes))) {
             Cache<String, String> cache = writing.cache("default", Codec.string(), Codec.string());
@@ -87,13 +81,12 @@ public final class NearCommand extends Subcommand {
                 long rate = (reads(nodes, down) - before) / seconds;
                 double[] delays = delaysMillis(cache, near);
                 double p99 = delays[DELETES * 99 / 100];
-                report.row(down, rate, format(delays[DELETES / 2]), format(p99), format(delays[DELETES - 1]));
-                report.fact(Map.of("nodesDown", down, "readsPerSecond", rate, "p99Millis", p99));
+                page.row(down, rate, format(delays[DELETES / 2]), format(p99), format(delays[DELETES - 1]));
+                page.fact(Map.of("nodesDown", down, "readsPerSecond", rate, "p99Millis", p99));
                 isMet &= p99 <= MAX_P99_MILLIS && rate <= MAX_READS_PER_SECOND;
             }
         }
-        report.write(results.folder(), "near");
-        return isMet ? 0 : 1;
+        return isMet;
     }
 
     /** Writes the first keys, and reads them into the near cache. */
@@ -138,11 +131,7 @@ public final class NearCommand extends Subcommand {
     private static long reads(LocalCluster nodes, int firstRunning) throws IOException, InterruptedException {
         long sum = 0;
         for (int node = firstRunning; node < nodes.size(); node++) {
-            sum += Objects.requireNonNull(nodes.getText(node, "/metrics"), "a node did not return its metrics")
-                    .lines()
-                    .filter(line -> line.startsWith("murmur_reads_total"))
-                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
-                    .sum();
+            sum += (long) Counters.metric(nodes, node, "murmur_reads_total");
         }
         return sum;
     }

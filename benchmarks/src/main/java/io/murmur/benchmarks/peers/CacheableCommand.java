@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
         sortOptions = false,
         description = {
             "Compare @Cacheable hits, locks, queues and transactions with Hazelcast, Redisson and others.",
-            "Needs valkey-server and redis-cli on the path, and a build with \"mvn -Ppeers -DskipTests package\"."
+            "Needs valkey-server on the path, and a build with \"mvn -Ppeers -DskipTests package\"."
         })
 public final class CacheableCommand extends Subcommand {
 

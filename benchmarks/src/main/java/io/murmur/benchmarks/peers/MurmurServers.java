@@ -95,17 +95,8 @@ final class MurmurServers implements Servers {
     }
 
     private static Running start(LocalCluster cluster, String version) throws IOException, InterruptedException {
-        cluster.startFounders();
-        Nodes nodes = new Nodes(cluster, version);
-        try {
-            for (int node = 0; node < cluster.size(); node++) {
-                cluster.awaitReady(node);
-            }
-        } catch (IOException | InterruptedException e) {
-            nodes.close();
-            throw e;
-        }
-        return nodes;
+        cluster.startAndAwaitReady();
+        return new Nodes(cluster, version);
     }
 
     private record Nodes(LocalCluster cluster, String version) implements Running {

@@ -1,12 +1,18 @@
 package io.murmur.benchmarks.peers;
 
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.benchmarks.common.RedisProcesses.Appending;
+import io.murmur.benchmarks.common.Appending;
+import io.murmur.fixtures.Processes;
+import io.murmur.fixtures.RedisDeployment;
+import io.murmur.fixtures.RedisRelease;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** One Redis, or a Redis Cluster of three masters with a replica each. */
 record RedisServers(boolean isCluster, Appending appending) implements Servers {
@@ -55,7 +61,7 @@ record RedisServers(boolean isCluster, Appending appending) implements Servers {
 
     @Override
     public Optional<String> setupProblem() {
-        return RedisProcesses.areInstalled()
+        return isOnPath("redis-server") && isOnPath("redis-cli")
                 ? Optional.empty()
                 : Optional.of("redis-server and redis-cli are not on the path; install Redis 7 or newer");
     }
@@ -66,27 +72,34 @@ record RedisServers(boolean isCluster, Appending appending) implements Servers {
     }
 
     @Override
-    public Running start(Path folder, int basePort) throws IOException, InterruptedException {
-        RedisProcesses processes = isCluster
-                ? RedisProcesses.cluster(folder, basePort, appending)
-                : RedisProcesses.one(folder, basePort, appending);
-        String version =
-                RedisProcesses.output(List.of("redis-server", "--version")).strip() + ", "
-                        + (isCluster ? "three masters with a replica each, " : "")
-                        + appending.directive();
+    public Running start(Path folder, int basePort) throws IOException {
+        // This release stands for whichever redis-server is on the path.
+        RedisDeployment.Builder builder = RedisDeployment.of(RedisRelease.REDIS_7_0, folder)
+                .options(appending.options())
+                // Restores Redis' default, so that the load causes no failover.
+                .options("--cluster-node-timeout", "15000");
+        RedisDeployment processes = isCluster ? builder.cluster(3, 1) : builder.standalone();
+        String version = Processes.run("redis-server", "--version").strip() + ", "
+                + (isCluster ? "three masters with a replica each, " : "")
+                + appending.directive();
         return new Redis(processes, version);
     }
 
-    private record Redis(RedisProcesses servers, String version) implements Running {
+    private static boolean isOnPath(String program) {
+        return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator))
+                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+    }
+
+    private record Redis(RedisDeployment servers, String version) implements Running {
 
         @Override
         public List<ProcessHandle> processes() {
-            return servers.handles();
+            return servers.processes();
         }
 
         @Override
         public List<String> addresses() {
-            return List.of("127.0.0.1:" + servers.port());
+            return List.of("127.0.0.1:" + servers.ports().getFirst());
         }
 
         @Override

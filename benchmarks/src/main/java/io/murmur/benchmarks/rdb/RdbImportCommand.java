@@ -1,12 +1,15 @@
 package io.murmur.benchmarks.rdb;
 
 import com.google.common.io.MoreFiles;
+import io.murmur.benchmarks.common.Benchmark;
+import io.murmur.benchmarks.common.Build;
+import io.murmur.benchmarks.common.BuildOptions;
 import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.benchmarks.common.ResultOptions;
+import io.murmur.benchmarks.common.Counters;
 import io.murmur.benchmarks.common.Results;
-import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.OriginalRedis;
+import io.murmur.fixtures.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,11 +30,9 @@ import picocli.CommandLine.Option;
             "Measure the time that murmur import needs for keys of all types. Needs redis-server and Linux.",
             "Exits with 1 if it took more than a quarter of the baseline's time."
         })
-public final class RdbImportCommand extends Subcommand {
+public final class RdbImportCommand extends Benchmark {
 
     private static final double MAX_RATIO_TO_BASELINE = 0.25;
-    private static final int BASELINE_OFFSET = 100;
-    private static final int REDIS_OFFSET = 200;
 
     /** Lets the nodes finish the work that they do after acknowledging a write, which counts as CPU time. */
     private static final int SETTLE_SECONDS = 2;
@@ -76,14 +76,8 @@ public final class RdbImportCommand extends Subcommand {
             description = "imports for each build, in turns (default: ${DEFAULT-VALUE})")
     private int rounds;
 
-    @Option(names = "--baseline", paramLabel = "FOLDER", description = "another built checkout of Murmur to measure")
-    private @Nullable Path baseline;
-
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private ResultOptions results = new ResultOptions();
+    private BuildOptions builds = new BuildOptions();
 
     /** The duration of an import, and the CPU time of the command and of all nodes, in seconds. */
     private record Times(double elapsed, double toolCpu, double nodesCpu) {
@@ -100,45 +94,38 @@ public final class RdbImportCommand extends Subcommand {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        if (keys < 1 || rounds < 1) {
-            throw new IOException("--keys and --rounds must be at least 1");
-        }
-        ClusterOptions.checkBaseline(baseline);
-        Path folder = Files.createTempDirectory("murmur-bench-import");
-        try {
-            return compare(createDump(folder));
-        } finally {
-            MoreFiles.deleteRecursively(folder);
-        }
+    protected Results prepare() throws IOException {
+        require(keys > 0 && rounds > 0, "--keys and --rounds must be at least 1");
+        return newPage("Import");
     }
 
-    private Path createDump(Path folder) throws IOException, InterruptedException {
-        try (RedisProcesses redis =
-                RedisProcesses.one(folder, cluster.basePort() + REDIS_OFFSET, RedisProcesses.Appending.NO)) {
+    private Path createDump() throws IOException {
+        Path folder = Files.createTempDirectory("murmur-bench-import");
+        closeAtEnd(() -> MoreFiles.deleteRecursively(folder));
+        try (OriginalRedis redis = OriginalRedis.start(Path.of("redis-server"), folder)) {
             String port = String.valueOf(redis.port());
-            String output = RedisProcesses.output(List.of("redis-cli", "-p", port, "EVAL", FILL, "0", "" + keys))
-                    + RedisProcesses.output(List.of("redis-cli", "-p", port, "SAVE"));
+            String output = Processes.run("redis-cli", "-p", port, "EVAL", FILL, "0", "" + keys)
+                    + Processes.run("redis-cli", "-p", port, "SAVE");
             if (!output.lines().toList().equals(List.of("filled", "OK"))) {
                 throw new IOException("Redis could not create the file: " + output);
             }
         }
-        return folder.resolve("0").resolve("dump.rdb");
+        return folder.resolve("dump.rdb");
     }
 
-    private int compare(Path dump) throws IOException, InterruptedException {
-        Results page = new Results(out(), "Import", String.join(" ", arguments()), cluster.description());
+    @Override
+    protected boolean run(Results page) throws IOException, InterruptedException {
+        Path dump = createDump();
         page.line("");
         page.line(String.format(Locale.ROOT, "%,d keys in a file of %,.0f MB.", keys, Files.size(dump) / 1e6));
         page.header("round", "build", "seconds", "CPU seconds: command", "CPU seconds: nodes");
-        Path home = Path.of(System.getProperty("murmur.home", "."));
+        Build baseline = builds.baseline();
         Times own = Times.ZERO;
         Times base = Times.ZERO;
         for (int round = 1; round <= rounds; round++) {
-            own = own.plus(report(page, round, "Murmur", measure(home, cluster.start(), dump)));
+            own = own.plus(report(page, round, Build.CURRENT, measure(Build.current(), dump)));
             if (baseline != null) {
-                LocalCluster nodes = cluster.startBuild(baseline, "baseline", BASELINE_OFFSET);
-                base = base.plus(report(page, round, "baseline", measure(baseline, nodes, dump)));
+                base = base.plus(report(page, round, Build.BASELINE, measure(baseline, dump)));
             }
         }
         if (baseline != null) {
@@ -149,34 +136,26 @@ public final class RdbImportCommand extends Subcommand {
                     own.elapsed() / base.elapsed(),
                     own.cpu() / base.cpu()));
         }
-        page.write(results.folder(), "import");
-        return baseline == null || own.elapsed() <= MAX_RATIO_TO_BASELINE * base.elapsed() ? 0 : 1;
+        return baseline == null || own.elapsed() <= MAX_RATIO_TO_BASELINE * base.elapsed();
     }
 
-    private Times measure(Path home, LocalCluster started, Path dump) throws IOException, InterruptedException {
-        try (LocalCluster nodes = started) {
-            String launcher = home.resolve("murmur").toAbsolutePath().toString();
+    private Times measure(Build build, Path dump) throws IOException, InterruptedException {
+        try (LocalCluster nodes = cluster().start(build)) {
+            String launcher = build.launcher().toString();
             String http = nodes.host(0) + ":" + nodes.httpPort(0);
-            double nodesBefore = cpuSeconds(nodes);
+            List<ProcessHandle> processes = ClusterOptions.processes(nodes);
+            double nodesBefore = Counters.cpuSeconds(processes);
             double toolBefore = cpuSecondsOfEndedChildren();
             long startNanos = System.nanoTime();
-            String output = RedisProcesses.output(List.of(launcher, "import", dump.toString(), "--http", http));
+            String output = Processes.run(launcher, "import", dump.toString(), "--http", http);
             double elapsed = (System.nanoTime() - startNanos) / 1e9;
             if (!output.contains(keys + " keys were written")) {
                 throw new IOException("the import of " + launcher + " failed: " + output);
             }
             TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
-            return new Times(elapsed, cpuSecondsOfEndedChildren() - toolBefore, cpuSeconds(nodes) - nodesBefore);
+            return new Times(
+                    elapsed, cpuSecondsOfEndedChildren() - toolBefore, Counters.cpuSeconds(processes) - nodesBefore);
         }
-    }
-
-    private static double cpuSeconds(LocalCluster nodes) {
-        long millis = 0;
-        for (int node = 0; node < nodes.size(); node++) {
-            millis +=
-                    nodes.process(node).info().totalCpuDuration().orElseThrow().toMillis();
-        }
-        return millis / 1e3;
     }
 
     /** Returns the sum of {@code cutime} and {@code cstime}, which are fields 16 and 17 in proc_pid_stat(5). */

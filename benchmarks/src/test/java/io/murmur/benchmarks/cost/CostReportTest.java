@@ -16,7 +16,7 @@ class CostReportTest {
         StringWriter out = new StringWriter();
         CostReport report = new CostReport(new Results(new PrintWriter(out), "title", "cost", "versions"));
 
-        report.add(Row.INCR, Map.of("Murmur", new Sample(2000, 3, 90), "baseline", new Sample(1000, 4, 200)));
+        report.add("INCR", Map.of("Murmur", new Sample(2000, 3, 90), "baseline", new Sample(1000, 4, 200)));
         report.addMemory(Map.of("Murmur", 300L << 20));
 
         assertThat(out.toString().lines())
@@ -36,9 +36,9 @@ class CostReportTest {
                 new Sample(500, 4, 200, List.of("TIMEOUT of one", "TRYAGAIN later")),
                 new Sample(500, 4, 200, List.of("TIMEOUT of another"))));
 
-        report.add(TransactionRow.MSET, Map.of("baseline", failing, "peer, synced", clean));
+        report.add("MSET of 20 random keys", Map.of("baseline", failing, "peer, synced", clean));
         assertThat(report.hasCurrentBuildFailed()).isFalse();
-        report.add(TransactionRow.MSET, Map.of("Murmur", failing));
+        report.add("MSET of 20 random keys", Map.of("Murmur", failing));
         assertThat(report.hasCurrentBuildFailed()).isTrue();
 
         assertThat(out.toString().lines())

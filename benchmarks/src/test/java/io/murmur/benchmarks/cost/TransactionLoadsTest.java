@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.VerifyException;
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.benchmarks.common.RedisProcesses.Appending;
+import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.fixtures.OriginalRedis;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol.Command;
 
@@ -27,19 +28,15 @@ import redis.clients.jedis.Protocol.Command;
 class TransactionLoadsTest {
     private static final BullMq BULL_MQ = new BullMq();
 
-    private static RedisProcesses server;
+    private static OriginalRedis server;
     private static Jedis redis;
 
     private TransactionLoads loads;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
-        server = RedisProcesses.one(folder, port, Appending.NO);
-        redis = JedisClients.connect(port);
+        server = OriginalRedis.start(Path.of("redis-server"), folder);
+        redis = ClusterOptions.connectRedis(server.port());
     }
 
     @AfterAll
@@ -56,21 +53,29 @@ class TransactionLoadsTest {
         redis.flushAll();
     }
 
+    static List<Row<TransactionLoads>> rows() {
+        return TransactionLoads.ROWS;
+    }
+
+    static Stream<Row<TransactionLoads>> rowsWithIncrOrMset() {
+        return rows().stream().filter(row -> row.name().matches("incr|mset|multi|bullmq-add"));
+    }
+
     @ParameterizedTest
-    @EnumSource
-    void completesCallsWithoutErrors(TransactionRow row) throws Exception {
-        Sample sample = loads.measure(row);
+    @MethodSource("rows")
+    void completesCallsWithoutErrors(Row<TransactionLoads> row) throws Exception {
+        Sample sample = row.load().measure(loads);
 
         assertThat(sample.callsPerSecond()).isPositive();
         assertThat(sample.errors()).isEmpty();
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"INCR", "MSET", "MULTI", "BULLMQ_ADD"})
-    void countsRejectedCallsAsErrors(TransactionRow row) throws Exception {
+    @MethodSource("rowsWithIncrOrMset")
+    void countsRejectedCallsAsErrors(Row<TransactionLoads> row) throws Exception {
         redis.aclSetUser("default", "-incr", "-mset");
 
-        Sample sample = loads.measure(row);
+        Sample sample = row.load().measure(loads);
 
         assertThat(sample.callsPerSecond()).isZero();
         assertThat(sample.errors()).isNotEmpty();

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.io.Closer;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.murmur.benchmarks.common.Appending;
 import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.benchmarks.common.RedisProcesses;
-import io.murmur.benchmarks.common.RedisProcesses.Appending;
 import io.murmur.benchmarks.peers.CacheableOptions;
 import io.murmur.benchmarks.peers.HazelcastServers;
 import io.murmur.benchmarks.peers.hazelcast.HazelcastMember;
 import io.murmur.cli.demo.LocalCluster;
+import io.murmur.fixtures.OriginalRedis;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -103,12 +103,7 @@ final class CacheProcesses {
         LocalCluster cluster =
                 new LocalCluster(folder, port, NODES, NODES, List.of("--set", "shards=1"), List.of(), hosts);
         closer.register(cluster::close);
-        cluster.prepareFolder();
-        cluster.checkPorts();
-        cluster.startFounders();
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitReady(node);
-        }
+        cluster.startEmpty();
     }
 
     /** Starts three members that each store every value in memory. Reads go to the key's primary. */
@@ -125,8 +120,9 @@ final class CacheProcesses {
         }
     }
 
-    private void startValkey(Path folder, Appending appending) throws IOException, InterruptedException {
-        closer.register(RedisProcesses.one("valkey-server", folder, port, appending)::close);
+    private void startValkey(Path folder, Appending appending) throws IOException {
+        closer.register(
+                OriginalRedis.start(List.of("valkey-server"), folder, port, List.of(appending.options()))::close);
     }
 
     private String address(int node) {
