@@ -20,6 +20,7 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -67,6 +68,9 @@ public final class ExpiryNotifier implements CellObserver {
     private final TreeSet<Check> checks =
             new TreeSet<>(Comparator.comparingLong(Check::atMillis).thenComparing(Check::key));
     private final Map<Key, Check> checksByKey = new HashMap<>();
+    /** The due time of each key's last check, oldest first, for as long as a scan could schedule that check again. */
+    private final LinkedHashMap<Key, Long> checkedAtMillis = new LinkedHashMap<>();
+
     private Consumer<Key> listener = key -> {};
 
     /** Names of the caches whose expiries are reported. */
@@ -128,6 +132,7 @@ public final class ExpiryNotifier implements CellObserver {
         generation++;
         checks.removeIf(due -> !watchedCaches.contains(due.key().cache()));
         checksByKey.keySet().removeIf(key -> !watchedCaches.contains(key.cache()));
+        checkedAtMillis.keySet().removeIf(key -> !watchedCaches.contains(key.cache()));
         if (!watchedCaches.isEmpty()) {
             // Other replicas report expiries from this node's downtime, except recent ones that they left to this node.
             scheduledUntilMillis = environment.clock().wallMillis() - TAKE_OVER_AFTER.toMillis();
@@ -207,7 +212,8 @@ public final class ExpiryNotifier implements CellObserver {
     private boolean visit(Storage.KeyedCell entry, long scanMillis) {
         Key key = entry.key();
         if (key.isEntry() && watchedCaches.contains(key.cache()) && !checksByKey.containsKey(key)) {
-            schedule(key, entry.cell(), scheduledUntilMillis, scanMillis);
+            long handledUntilMillis = Math.max(scheduledUntilMillis, checkedAtMillis.getOrDefault(key, Long.MIN_VALUE));
+            schedule(key, entry.cell(), handledUntilMillis, scanMillis);
         }
         return true;
     }
@@ -232,19 +238,28 @@ public final class ExpiryNotifier implements CellObserver {
         while (!checks.isEmpty() && checks.first().atMillis() <= now && readsInFlight < MAX_READS_IN_FLIGHT) {
             Check due = checks.pollFirst();
             checksByKey.remove(due.key());
+            checkedAtMillis.putLast(due.key(), due.atMillis());
             CacheSettings cache = settings.caches().get(due.key().cache());
             if (cache != null) {
                 checkDue(due, cache);
             }
         }
+        forgetChecksUntil(Math.min(scheduledUntilMillis, now - TAKE_OVER_AFTER.toMillis()));
         runLater(CHECK_INTERVAL, () -> {
             if (environment.clock().wallMillis() < now - TAKE_OVER_AFTER.toMillis()) {
                 // The node started with a fast clock, so its scan skipped values that have not expired yet.
+                checkedAtMillis.clear();
                 restart();
             } else {
                 checkDue();
             }
         });
+    }
+
+    private void forgetChecksUntil(long millis) {
+        while (!checkedAtMillis.isEmpty() && checkedAtMillis.firstEntry().getValue() <= millis) {
+            checkedAtMillis.pollFirstEntry();
+        }
     }
 
     private void checkDue(Check due, CacheSettings cache) {
