@@ -152,7 +152,7 @@ class FrameDecoderTest {
             bytes.writeBytes(small).writeInt(-length).writeBytes(largeFrame, at, length);
             smalls++;
             at += length;
-            if (part == 20) {
+            if (part == 20 && at < largeFrame.length) {
                 bytes.writeInt(-(largeFrame.length - at)).writeBytes(largeFrame, at, largeFrame.length - at);
                 break;
             }

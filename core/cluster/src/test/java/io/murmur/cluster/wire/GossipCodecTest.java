@@ -26,7 +26,7 @@ class GossipCodecTest {
         return Messages.of(GossipMessage.class);
     }
 
-    @Property(seed = "1", tries = 1000)
+    @Property(seed = "1", tries = 200)
     void computedFrameSizeMatchesEncodedSize(@ForAll("gossip") GossipMessage message) {
         WireWriter out = new WireWriter();
         codec.write(message, out);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -38,7 +39,7 @@ import net.jqwik.api.Assume;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import net.jqwik.api.Tag;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -96,11 +97,14 @@ class MessageCodecTest {
         assertThat(frame(sender.read(frame))).isEqualTo(frame);
     }
 
-    @Property(seed = "1", tries = 4000)
-    @Tag("soak")
-    void roundTripsManyMessages(@ForAll("messages") Message message) {
-        roundTripsMessage(message);
-        reencodesToSameBytes(message);
+    @Test
+    @Tag("random")
+    void roundTripsManyMessages() {
+        Seeds.runFor(Duration.ofSeconds(10), seed -> {
+            Message message = Messages.sample(Message.class, new Random(seed));
+            roundTripsMessage(message);
+            reencodesToSameBytes(message);
+        });
     }
 
     @Property(seed = "3", tries = 2000)
