@@ -95,8 +95,7 @@ public final class KeyspaceNotifier {
      */
     public void changed(
             String subscriberCache, Key key, Set<KeyEvent> enabledEvents, String command, KeyChange change) {
-        new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents)
-                .publishAll(CommandTable.get(command).events().getFirst(), change);
+        new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents).publishAll(eventOf(command), change);
     }
 
     /** Publishes {@code keymiss}, if enabled, for a read of a missing key. */
@@ -129,6 +128,10 @@ public final class KeyspaceNotifier {
         return Database.of(call.session().cache().name()).sibling(index).cache();
     }
 
+    private static KeyspaceEvent eventOf(String command) {
+        return CommandTable.get(command).events().getFirst();
+    }
+
     /** Returns the event that a command causes for one of its keys, or null if there is none. */
     private static @Nullable KeyspaceEvent event(CommandRequest request, byte[] key, KeyChange change) {
         boolean isFirst = Arrays.equals(request.argument(1), key);
@@ -143,7 +146,7 @@ public final class KeyspaceNotifier {
             case "lmpop", "blmpop" -> new KeyspaceEvent(KeyEvent.LIST, popsFrom(request, "left") ? "lpop" : "rpop");
             case "zmpop", "bzmpop" ->
                 new KeyspaceEvent(KeyEvent.SORTED_SET, popsFrom(request, "min") ? "zpopmin" : "zpopmax");
-            case "zadd" -> new KeyspaceEvent(KeyEvent.SORTED_SET, hasIncrOption(request) ? "zincr" : "zadd");
+            case "zadd" -> eventOf(hasIncrOption(request) ? "zincrby" : "zadd");
             default -> {
                 Command command = CommandTable.find(request);
                 if (command == null || command.events().isEmpty()) {
