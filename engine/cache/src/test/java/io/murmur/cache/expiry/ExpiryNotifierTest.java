@@ -37,8 +37,9 @@ class ExpiryNotifierTest {
 
     private final CacheBench bench = new CacheBench(
             Layouts.ring(3),
-            settings ->
-                    QuorumSettings.of(Map.of("told", cache("told", Set.of(KeyEvent.EXPIRED))), ShardTestBench.SHARD));
+            settings -> QuorumSettings.of(
+                    Map.of("told", cache("told", Set.of(KeyEvent.EXPIRED)), "other", cache("other", Set.of())),
+                    ShardTestBench.SHARD));
     private final List<Key> notified = new ArrayList<>();
 
     private static CacheSettings cache(String name, Set<KeyEvent> events) {
@@ -106,6 +107,22 @@ class ExpiryNotifierTest {
         assertThat(notified).containsExactly(key);
         bench.advance(Duration.ofMinutes(1));
         assertThat(notified).hasSize(1);
+    }
+
+    @Test
+    void scanForAnotherCacheDoesNotRepeatAnExpiry() {
+        Key key = keyOwned(0);
+        Cell.Live value = expiringIn(ONE_SECOND);
+        store(key, value);
+        bench.advance(Duration.ofMillis(1_100));
+        replyFromAll(value);
+
+        bench.cache.track(
+                SECOND, new TrackingMessage.Track(1, List.of("other"), Purpose.CHANGE_FEED, 1, List.of()), List.of());
+        bench.advance(Duration.ofMillis(200));
+        replyFromAll(value);
+
+        assertThat(notified).containsExactly(key);
     }
 
     @Test
