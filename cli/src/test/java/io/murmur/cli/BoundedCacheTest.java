@@ -52,6 +52,7 @@ class BoundedCacheTest {
     private Path folder = Path.of(".");
 
     @Test
+    @Tag("slow")
     void evictsOldestEntriesOnAllNodes() throws Exception {
         try (TestCluster cluster = started(CacheOptions.defaults().maxEntries(MAX_ENTRIES));
                 MurmurClient client = cluster.client()) {

@@ -46,6 +46,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -189,6 +190,7 @@ class ChangeFeedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void missesNoChangesDuringRollingRestart() throws Exception {
         Map<String, String> copy = new HashMap<>();
         Map<String, String> expected = new HashMap<>();
@@ -237,6 +239,7 @@ class ChangeFeedClusterTest {
 
     /** The values do not fit into one response. */
     @Test
+    @Tag("slow")
     void deliversLargeValuesInSeveralResponses() {
         Map<String, String> expected = new HashMap<>();
         for (int i = 0; i < 12; i++) {
@@ -372,6 +375,7 @@ class ChangeFeedClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void groupMembersSplitKeysAndCliShowsGroup() {
         Map<String, String> expected = new HashMap<>();
         try (ChangeFeed<String, String> first = cache().changes("pair")) {

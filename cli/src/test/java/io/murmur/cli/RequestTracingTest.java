@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,6 +189,7 @@ class RequestTracingTest {
     }
 
     @Test
+    @Tag("slow")
     void reportsUnresponsiveReplicaInTimeoutTrace() throws Exception {
         try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of(), "a", "b");
                 SilentPeer peer = new SilentPeer("b", cluster.identity("b"), cluster.port("b"))) {

@@ -291,6 +291,7 @@ class SecurityCommandsTest {
     }
 
     @Test
+    @Tag("slow")
     void warnsWhenCertificateExpiresSoon() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca()

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -193,6 +194,7 @@ class LoadingCacheTest {
     }
 
     @Test
+    @Tag("slow")
     void renewsLeaseWhileLoaderRuns() {
         LoadingCache<String, String> brief = cache.loading(
                 key -> {

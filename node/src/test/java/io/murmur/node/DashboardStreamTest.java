@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +144,7 @@ class DashboardStreamTest {
     }
 
     @Test
+    @Tag("slow")
     void sendsRingOnceThenDeltas() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b");
                 Listener listener = new Listener(cluster.node("a").httpPort())) {

@@ -37,6 +37,7 @@ class FuzzTest {
     private Path folder = Path.of(".");
 
     @Test
+    @Tag("slow")
     void survivesFourThousandMalformedFrames() throws Exception {
         fuzzAndVerify(4_000);
     }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -36,6 +37,7 @@ class SystemCacheLifecycleTest {
     private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
     @Test
+    @Tag("slow")
     void survivesClearButNotDrop() throws Exception {
         Node node = nodeWithEntry();
 

@@ -52,6 +52,7 @@ class RingSimulationTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("mutants")
     void detectsMutant(ConsensusMutant mutant) {
         IntStream seeds = IntStream.concat(
                 IntStream.of(DETECTING_SEEDS.getOrDefault(mutant, 1)), IntStream.rangeClosed(1, SEEDS_PER_MUTANT));

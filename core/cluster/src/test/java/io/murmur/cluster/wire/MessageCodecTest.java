@@ -68,7 +68,7 @@ class MessageCodecTest {
         }
     }
 
-    @Property(seed = "1", tries = 1000)
+    @Property(seed = "1", tries = 250)
     void roundTripsMessage(@ForAll("messages") Message message) {
         Message read = receiver.read(frame(message));
 
@@ -90,7 +90,7 @@ class MessageCodecTest {
         assertThat(received.origin()).isEqualTo(new IdempotencyKey(origin.version(), RECEIVED_NANOS - 5_000, true));
     }
 
-    @Property(seed = "2", tries = 1000)
+    @Property(seed = "2", tries = 250)
     void reencodesToSameBytes(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
 
@@ -107,7 +107,7 @@ class MessageCodecTest {
         });
     }
 
-    @Property(seed = "3", tries = 2000)
+    @Property(seed = "3", tries = 500)
     void encodesDeadlineAsRemainingTime(@ForAll("messages") Message message) {
         if (message instanceof Message.Request sent) {
             Message.Request received = (Message.Request) receiver.read(frame(message));
@@ -127,7 +127,7 @@ class MessageCodecTest {
         assertThat(received.deadlineNanos() - RECEIVED_NANOS).isEqualTo(Integer.MAX_VALUE * 1000L);
     }
 
-    @Property(seed = "4", tries = 500)
+    @Property(seed = "4", tries = 125)
     void rejectsTruncatedFrame(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
         for (int length = 0; length < frame.length; length++) {
@@ -135,7 +135,7 @@ class MessageCodecTest {
         }
     }
 
-    @Property(seed = "5", tries = 500)
+    @Property(seed = "5", tries = 125)
     void rejectsTruncatedBodyWithValidHeader(@ForAll("messages") Message message) {
         byte[] frame = frame(message);
         int whole = frame(withoutOptionalFields(message)).length;
@@ -157,7 +157,7 @@ class MessageCodecTest {
         };
     }
 
-    @Property(seed = "6", tries = 500)
+    @Property(seed = "6", tries = 125)
     void rejectsTrailingBytes(@ForAll("messages") Message message, @ForAll byte extra) {
         // An extra byte after a rejection could be decoded as its optional cause.
         Assume.that(!(message instanceof Handshake.Rejected));

@@ -163,6 +163,7 @@ class RowCacheTest {
     }
 
     @Test
+    @Tag("slow")
     void retainsAllCellsWithinCapacity() {
         RowCache cache = new RowCache(LARGE_CAPACITY, new PackedCells());
         int keys = 300_000;

@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.WebApplicationType;
@@ -30,6 +31,7 @@ import org.springframework.web.server.WebSession;
 
 /** Tests the starter's caching, sessions and health indicator with Spring Boot 3.5. */
 @Timeout(60)
+@Tag("slow")
 class GreetingsTest {
 
     private static final String EXPOSE_SESSIONS = "--management.endpoints.web.exposure.include=health,sessions";

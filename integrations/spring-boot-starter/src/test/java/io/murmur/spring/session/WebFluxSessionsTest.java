@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.Banner;
@@ -59,6 +60,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Runs a WebFlux application with Spring Security on Netty, against three nodes. */
 @Timeout(120)
+@Tag("slow")
 class WebFluxSessionsTest {
 
     private static final Set<String> BLOCKING_CALLS = ConcurrentHashMap.newKeySet();

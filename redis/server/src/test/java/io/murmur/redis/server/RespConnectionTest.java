@@ -58,6 +58,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -1099,6 +1100,7 @@ class RespConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void largeMessageIsNotCopiedForEachTlsSubscriber() throws Exception {
         X509Bundle certificate = new CertificateBuilder()
                 .ecp256()

@@ -74,6 +74,7 @@ class GossipSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = 1)
+    @Tag("slow")
     void lossAndPausesCauseNoFalseConvictions(long seed) {
         GossipSimulation cluster = convergedCluster(
                 seed, GossipConditions.withoutFaults(40).withLoss(0.05).withPauses(2000, 60));
