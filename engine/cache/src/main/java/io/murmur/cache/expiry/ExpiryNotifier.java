@@ -58,6 +58,9 @@ public final class ExpiryNotifier implements CellObserver {
 
     private static final int MAX_READS_IN_FLIGHT = 256;
 
+    /** Bounds {@link #checkedAtMillis} during a long scan, which may then repeat older expiries. */
+    private static final int MAX_REMEMBERED_CHECKS = 65_536;
+
     /** Pause after each scan page, as a multiple of the time that the page took. */
     private static final int PAUSE_FACTOR = 20;
 
@@ -188,9 +191,14 @@ public final class ExpiryNotifier implements CellObserver {
     /** Scans the shard page by page, and schedules a check for each value that expires within {@link #HORIZON}. */
     private void scan() {
         long nowMillis = environment.clock().wallMillis();
+        int startGeneration = generation;
         SteppedScan.Cells cells = (first, last, after, limit, callback) -> {
             pageStartNanos = environment.clock().monotonicNanos();
-            environment.storage().scan(first, last, after, limit, callback);
+            environment.storage().scan(first, last, after, limit, outcome -> {
+                if (startGeneration == generation) {
+                    callback.accept(outcome);
+                }
+            });
         };
         SteppedScan steps =
                 new SteppedScan(cells.retrying(fault -> true, read -> runLater(RETRY_DELAY, read)), this::pause);
@@ -257,7 +265,8 @@ public final class ExpiryNotifier implements CellObserver {
     }
 
     private void forgetChecksUntil(long millis) {
-        while (!checkedAtMillis.isEmpty() && checkedAtMillis.firstEntry().getValue() <= millis) {
+        while (checkedAtMillis.size() > MAX_REMEMBERED_CHECKS
+                || (!checkedAtMillis.isEmpty() && checkedAtMillis.firstEntry().getValue() <= millis)) {
             checkedAtMillis.pollFirstEntry();
         }
     }
