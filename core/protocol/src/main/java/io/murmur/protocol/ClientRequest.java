@@ -608,7 +608,7 @@ public sealed interface ClientRequest extends Message.Request {
             @Size(MAX_SETTINGS) @Max(MAX_NAME_BYTES) List<String> settings)
             implements CacheWide {
 
-        /** The management operation to perform. */
+        /** The management operation to perform. Sent as its ordinal. */
         public enum Action {
             CREATE,
             SET,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The reason why a request failed. A failed write may still have been applied; see {@link #effect()}. */
 public sealed interface Failure {
 
-    /** States whether a failed write may have been applied. A failed read never has an effect. */
+    /** States whether a failed write may have been applied. A failed read has no effect. Sent as its ordinal. */
     enum Effect {
         /** The write was not applied and will never become visible. */
         NONE,

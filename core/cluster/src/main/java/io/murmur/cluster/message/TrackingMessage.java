@@ -43,7 +43,7 @@ public sealed interface TrackingMessage extends PeerMessage {
             @Size(MAX_NODES) List<NodeId> silent)
             implements TrackingMessage {}
 
-    /** Determines what a subscription reports in addition to written keys and clears. */
+    /** Determines what a subscription reports in addition to written keys and clears. Sent as its ordinal. */
     enum Purpose {
         /** Nothing else. */
         CLIENT_TRACKING,

@@ -12,6 +12,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.WireLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,7 +26,6 @@ import java.util.Objects;
  */
 public final class RingCodec {
 
-    private static final int MAX_PORT = 65535;
     private static final int MAX_FIXED_SETTINGS = 64;
     private static final int MAX_SETTING_BYTES = 255;
 
@@ -100,7 +100,7 @@ public final class RingCodec {
         CellCodec.writeNode(out, member.id());
         out.writeText(member.name(), Member.MAX_TEXT_BYTES);
         out.writeText(member.host(), Member.MAX_TEXT_BYTES);
-        out.writeCount(member.port(), MAX_PORT);
+        out.writeCount(member.port(), WireLimits.MAX_PORT);
         out.writeText(member.region(), Member.MAX_TEXT_BYTES);
         out.writeText(member.zone(), Member.MAX_TEXT_BYTES);
         out.writeCount(member.weight(), Member.MAX_WEIGHT);
@@ -111,7 +111,7 @@ public final class RingCodec {
                 CellCodec.readNode(in),
                 in.readText(Member.MAX_TEXT_BYTES),
                 in.readText(Member.MAX_TEXT_BYTES),
-                in.readCount(MAX_PORT),
+                in.readCount(WireLimits.MAX_PORT),
                 in.readText(Member.MAX_TEXT_BYTES),
                 in.readText(Member.MAX_TEXT_BYTES),
                 in.readCount(Member.MAX_WEIGHT));
@@ -233,7 +233,7 @@ public final class RingCodec {
         } else if (change instanceof RingChange.Relocate relocate) {
             writeKindAndSubject(out, RELOCATE, relocate);
             out.writeText(relocate.host(), Member.MAX_TEXT_BYTES);
-            out.writeCount(relocate.port(), MAX_PORT);
+            out.writeCount(relocate.port(), WireLimits.MAX_PORT);
         } else if (change instanceof RingChange.Abort abort) {
             writeKindAndSubject(out, ABORT, abort);
         } else if (change instanceof RingChange.TestOnly) {
@@ -268,7 +268,9 @@ public final class RingCodec {
                             in.readCount(Member.MAX_WEIGHT));
                 case RELOCATE ->
                     new RingChange.Relocate(
-                            CellCodec.readNode(in), in.readText(Member.MAX_TEXT_BYTES), in.readCount(MAX_PORT));
+                            CellCodec.readNode(in),
+                            in.readText(Member.MAX_TEXT_BYTES),
+                            in.readCount(WireLimits.MAX_PORT));
                 case ABORT -> new RingChange.Abort(CellCodec.readNode(in));
                 case TEST_ONLY -> new RingChange.TestOnly(CellCodec.readNode(in));
                 case SET_REPLICAS -> {

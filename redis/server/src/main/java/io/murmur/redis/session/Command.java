@@ -58,8 +58,6 @@ public record Command(
         NOSCRIPT,
         /** The command is allowed before authentication. */
         NO_AUTH,
-        SKIP_MONITOR,
-        SKIP_SLOWLOG,
         BLOCKING,
         MOVABLEKEYS,
 
