@@ -16,7 +16,7 @@ jobs:
   long:
     uses: ./.github/workflows/stages.yml
     with:
-      stages: '["random", "soak", "soak-redis", "soak-docker", "javadoc", "release", "lint-all", "models-large", "peers"]'
+      stages: '["random", "soak", "soak-simulator", "soak-redis", "soak-docker", "javadoc", "release", "lint-all", "models-large", "peers"]'
 
   # The runner has cgroup v2, so this stage uses the runner's kind and Docker engine, outside a container.
   kubernetes:

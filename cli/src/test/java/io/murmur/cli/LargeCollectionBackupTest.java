@@ -212,7 +212,7 @@ class LargeCollectionBackupTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void importsCollectionsThatAreReadInParts() throws Exception {
         String fill = """
                 for i = 1, 10000 do

@@ -297,7 +297,7 @@ class RespCrossNodeTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void infiniteScriptDoesNotBlockOtherClients() throws Exception {
         clientA.send("EVAL", "while true do end", "2", "{a}1", "{a}2");
         int done = 0;

@@ -80,6 +80,7 @@ class RespLargeTransactionsTest {
     }
 
     @Test
+    @Tag("soak")
     void existsAndDelWorkBeyondTheLimitsOfATransaction() throws Exception {
         String value = "x".repeat(1_000_000);
         int count = TransactionFunction.MAX_READ_BYTES / value.length() + 1;
@@ -94,6 +95,7 @@ class RespLargeTransactionsTest {
     }
 
     @Test
+    @Tag("soak")
     void multiOfManyKeys() throws Exception {
         client.run("MULTI");
         for (List<String> batch : Lists.partition(keys().toList(), 1000)) {
@@ -140,6 +142,7 @@ class RespLargeTransactionsTest {
     /** Each intent holds the previous and the next value, so the second transaction stores 128 MiB. */
     @ParameterizedTest
     @CsvSource({"64, 1", "8, 8"})
+    @Tag("soak")
     void replacesLargeValues(int keys, int mebibytes) throws Exception {
         for (String letter : List.of("a", "b")) {
             String value = letter.repeat(mebibytes << 20);

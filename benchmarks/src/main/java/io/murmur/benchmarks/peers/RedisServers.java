@@ -71,6 +71,7 @@ record RedisServers(boolean isCluster, Appending appending) implements Servers {
         return true;
     }
 
+    /** Uses free ports instead of those from {@code basePort}. */
     @Override
     public Running start(Path folder, int basePort) throws IOException {
         // This release stands for whichever redis-server is on the path.

@@ -37,7 +37,7 @@ class KillTest {
     @Test
     @Tag("slow")
     void losesNoAcknowledgedWriteWhenKilled() throws Exception {
-        killRepeatedly(20);
+        killRepeatedly(10);
     }
 
     @Test

@@ -59,6 +59,7 @@ class HotKeysTest {
         "BURST, LFU, 5, 1",
         "CUT, LFU, 3, 1"
     })
+    @Tag("soak")
     void hotKeysSurviveEviction(Fault fault, CacheSizeLimit.Eviction eviction, int nodes, long seed) {
         Cluster cluster = new Cluster(seed, eviction, nodes, Mutant.NONE);
 

@@ -27,7 +27,7 @@ class SimulationTest {
     @ParameterizedTest
     @EnumSource(names = {"CLUSTER", "ATOMIC"})
     void invariantsHoldInBasicScenarios(Scenario scenario) {
-        assertPasses(scenario, 1);
+        assertPasses(scenario, 4);
     }
 
     @ParameterizedTest
@@ -49,7 +49,7 @@ class SimulationTest {
 
     /** A node's counters start at zero after each crash, so one seed can show very few. */
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void transactionWorkloadExercisesTransfersAndGroups() {
         int transferred = 0;
         int grouped = 0;

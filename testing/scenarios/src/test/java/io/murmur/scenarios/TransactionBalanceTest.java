@@ -25,7 +25,7 @@ class TransactionBalanceTest {
     private static final int QUEUES = 360;
 
     @ParameterizedTest
-    @Tag("slow")
+    @Tag("soak")
     @ValueSource(ints = {3, 12})
     void independentQueuesSpreadOverNodesAndShards(int nodes) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, nodes, 256, 1);

@@ -34,7 +34,9 @@ import redis.clients.jedis.Jedis;
 @Tag("scale")
 class JobBacklogTest {
 
-    private static final int JOBS = Scale.of(100_000);
+    /** A smaller backlog could be drained before the killed node is ready again. */
+    private static final int JOBS = Math.max(15_000, Scale.of(100_000));
+
     private static final int JOBS_PER_BULK = 250;
     private static final int SOLO_POOL = 0;
     private static final Duration LEASE = Duration.ofSeconds(15);

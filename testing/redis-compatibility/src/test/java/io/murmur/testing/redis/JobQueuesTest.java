@@ -66,6 +66,7 @@ class JobQueuesTest {
 
     /** The script that completes the job uses more than 6,000 keys. */
     @Test
+    @Tag("soak")
     void bullMqJobRemovesAThousandOldJobs() throws IOException {
         try (JobDriver driver = new JobDriver(JobLibrary.BULLMQ, 1, LEASE)) {
             driver.awaitSuccess(driver.start("retention", List.of(servers.getFirst())));

@@ -123,6 +123,7 @@ final class DumpAgainstRedisTest {
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void dumpAndRestoreInteroperateWithRedisWithMoreSeeds() {
         Seeds.runFor(Duration.ofSeconds(5), this::dumpAndRestoreInteroperateWithRedis);
     }

@@ -156,6 +156,7 @@ final class FunctionsAgainstRedisTest {
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void repliesMatchRedisWithMoreSeeds() {
         Seeds.runFor(Duration.ofSeconds(5), seed -> new FunctionsAgainstRedisTest().repliesMatchRedis(seed));
     }
