@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends the writes of an import or a restore, which are not part of the API. Expiry times are exact. Each request is
- * {@linkplain PendingCall#retryUntilDeadline retried until its deadline}, so the caller must limit the number in
+ * {@linkplain CallOptions#RETRY_UNTIL_DEADLINE retried until its deadline}, so the caller must limit the number in
  * flight. Thread-safe.
  */
 public final class BulkOperations {
