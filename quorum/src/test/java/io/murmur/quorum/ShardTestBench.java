@@ -48,6 +48,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -101,6 +102,9 @@ public class ShardTestBench {
         public int writes;
 
         public @Nullable StorageFault fault;
+
+        /** Delivers the pages of scans. */
+        public Executor scanReplies = Runnable::run;
 
         public @Nullable Durability lastDurability;
 
@@ -192,7 +196,7 @@ public class ShardTestBench {
                 callback.accept(new ScanOutcome.Refused(fault, "injected fault"));
                 return;
             }
-            callback.accept(new ScanOutcome.CellPage(
+            ScanOutcome page = new ScanOutcome.CellPage(
                     held.entrySet().stream()
                             .filter(entry -> entry.getKey().slot() >= firstSlot
                                     && entry.getKey().slot() <= lastSlot
@@ -201,7 +205,8 @@ public class ShardTestBench {
                             .limit(limit)
                             .map(entry -> new KeyedCell(entry.getKey(), entry.getValue()))
                             .toList(),
-                    true));
+                    true);
+            scanReplies.execute(() -> callback.accept(page));
         }
 
         /** Completes all deferred operations. */

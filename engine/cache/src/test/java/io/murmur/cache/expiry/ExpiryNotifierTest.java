@@ -81,6 +81,11 @@ class ExpiryNotifierTest {
         bench.cache.expiries().changed(key, previous, cell);
     }
 
+    private void watchOtherCache() {
+        bench.cache.track(
+                SECOND, new TrackingMessage.Track(1, List.of("other"), Purpose.CHANGE_FEED, 1, List.of()), List.of());
+    }
+
     /** Makes every queried replica reply with the given cell. */
     private void replyFromAll(Cell held) {
         for (NodeId owner : List.of(SECOND, THIRD)) {
@@ -117,9 +122,27 @@ class ExpiryNotifierTest {
         bench.advance(Duration.ofMillis(1_100));
         replyFromAll(value);
 
-        bench.cache.track(
-                SECOND, new TrackingMessage.Track(1, List.of("other"), Purpose.CHANGE_FEED, 1, List.of()), List.of());
+        watchOtherCache();
         bench.advance(Duration.ofMillis(200));
+        replyFromAll(value);
+
+        assertThat(notified).containsExactly(key);
+    }
+
+    @Test
+    void cancelledScanDoesNotMakeItsSuccessorSkipValues() {
+        List<Runnable> replies = new ArrayList<>();
+        bench.storage.scanReplies = replies::add;
+        bench.advance(Duration.ofMinutes(6));
+        Key key = keyOwned(0);
+        Cell.Live value = expiringIn(ONE_SECOND);
+        bench.storage.held.put(key, value);
+        watchOtherCache();
+        assertThat(replies).hasSize(2);
+
+        bench.storage.scanReplies = Runnable::run;
+        replies.forEach(Runnable::run);
+        bench.advance(Duration.ofMillis(1_100));
         replyFromAll(value);
 
         assertThat(notified).containsExactly(key);
