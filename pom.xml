@@ -795,6 +795,28 @@
             </java>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <!-- The newest versions need Maven 3.9. -->
+          <version>2.7.1</version>
+          <executions>
+            <execution>
+              <!-- After the resources have been copied, because the plugin adds its output directory to them. -->
+              <phase>test-compile</phase>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <configuration>
+                <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                <includedScopes>compile,runtime</includedScopes>
+                <excludedGroups>io\.murmur</excludedGroups>
+                <failOnMissing>true</failOnMissing>
+                <force>true</force>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>

@@ -97,6 +97,12 @@
                       <scope>runtime</scope>
                     </dependencySet>
                   </dependencySets>
+                  <fileSets>
+                    <fileSet>
+                      <directory>${project.build.directory}/licenses</directory>
+                      <outputDirectory>.</outputDirectory>
+                    </fileSet>
+                  </fileSets>
                 </inlineDescriptor>
               </inlineDescriptors>
             </configuration>
@@ -105,4 +111,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Adds THIRD-PARTY.txt to the archive. Used by .ci/release. -->
+      <id>licenses</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
