@@ -6,6 +6,7 @@ import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
+import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Cell;
