@@ -194,7 +194,7 @@ final class MurmurProcess implements SimulatedProcess {
                 profile == SimulationProfile.YOUNG_MARKS
                         || (isRegional && environment.random().nextBoolean()),
                 isRegional);
-        this.transactionInbox = profile == SimulationProfile.LOST_LOCKS && mutation == Mutation.NONE
+        this.transactionInbox = profile == SimulationProfile.LOST_LOCKS && mutation.equals(Mutation.NONE)
                 ? new TransactionInbox.LosingLocks(
                         engine, environment, environment.random().nextDouble())
                 : mutation.newInbox(engine, environment);
