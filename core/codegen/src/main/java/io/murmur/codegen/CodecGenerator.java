@@ -43,7 +43,7 @@ final class CodecGenerator {
      * The source code that decodes and encodes one value.
      *
      * @param read an expression that reads from {@code in}
-     * @param write statements that write to {@code out}, with {@code $} in place of the value. The enclosing record is
+     * @param write statements that write to {@code out}, where {@code $} stands for the value. The enclosing record is
      *     named {@code it}
      */
     private record Format(String read, String write) {

@@ -34,7 +34,7 @@ public record NodeStatus(
     /** The state of a node that has not been seen in gossip. */
     public static final String UNKNOWN = "unknown";
 
-    /** What gossip says about a node. The address of a disabled port is empty. */
+    /** The gossip state of a node. The address of a disabled port is empty. */
     public record Gossip(
             String http,
             String resp,
