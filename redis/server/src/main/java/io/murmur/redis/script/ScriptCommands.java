@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,8 @@ public final class ScriptCommands implements CommandGroup {
     /** The lease on a node's cached libraries. Every change to the libraries waits for the lease to expire. */
     private static final CachedLibraries.Times LIBRARY_LEASE =
             new CachedLibraries.Times(Duration.ofMillis(20), Duration.ofMillis(25));
+
+    private static final AtomicBoolean IS_WARM = new AtomicBoolean();
 
     private final Keyspace keyspace;
     private final ScriptRunner runner;
@@ -52,10 +55,13 @@ public final class ScriptCommands implements CommandGroup {
     }
 
     /**
-     * Runs a dummy script, so that no client waits for the half second of CPU time that the first script takes.
-     * Thread-safe.
+     * Runs a dummy script, so that no client waits for the half second of CPU time that the first script of a process
+     * takes. Only the first call in a process has an effect. Thread-safe.
      */
     public void warmUp() {
+        if (IS_WARM.getAndSet(true)) {
+            return;
+        }
         runner.machines()
                 .run(
                         LuaScript.of("return redis.call('ping')".getBytes(StandardCharsets.US_ASCII)),

@@ -564,7 +564,7 @@ class RespConnectionTest {
         }
         replies();
         send("get a");
-        send("long b\n".repeat(1000).split("\n"));
+        send("long b\n".repeat(200).split("\n"));
         // About 160 replies of 100,000 bytes reach the limit while they wait for the first command.
         send("get c");
         assertThat(started.keySet()).containsExactly("get a");

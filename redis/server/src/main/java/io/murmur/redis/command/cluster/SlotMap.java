@@ -6,7 +6,7 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -114,16 +114,17 @@ public final class SlotMap {
 
     /** Returns the {@code host:port} of another owner for each slot, or an empty string if there is none. */
     public static List<String> redirectAddresses(RedisTopology topology, int replicas) {
-        List<String> addresses = new ArrayList<>(Collections.nCopies(Slots.COUNT, ""));
+        String[] addresses = new String[Slots.COUNT];
+        Arrays.fill(addresses, "");
         for (Range range : of(topology, replicas)) {
             String address = range.owners().stream()
                     .filter(owner -> !owner.member().id().equals(topology.self()))
                     .findFirst()
                     .map(owner -> owner.member().host() + ":" + owner.respPort())
                     .orElse("");
-            Collections.fill(addresses.subList(range.first(), range.last() + 1), address);
+            Arrays.fill(addresses, range.first(), range.last() + 1, address);
         }
-        return addresses;
+        return Arrays.asList(addresses);
     }
 
     /** Groups ranges by master and merges adjacent ranges. */

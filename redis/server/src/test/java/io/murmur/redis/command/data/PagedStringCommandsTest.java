@@ -6,6 +6,8 @@ import io.murmur.model.Limits;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PagedStringCommandsTest {
 
     private static final long LAST_BIT = (1L << 32) - 1;
+    private static final String NUMBERS =
+            IntStream.range(0, 310_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
 
     private final CommandLine redis = new CommandLine(Limits.DEFAULT.maxValueBytes());
 
@@ -28,13 +32,10 @@ class PagedStringCommandsTest {
 
     /** Stores a paged string in which each block is different. */
     private String fill(String key, int length) {
-        StringBuilder text = new StringBuilder();
-        for (int number = 0; text.length() < length; number++) {
-            text.append(number).append(',');
-        }
-        text.setLength(length);
-        assertThat(run("APPEND " + key + " " + text)).isEqualTo(Integer.toString(length));
-        return text.toString();
+        String text = NUMBERS.substring(0, length);
+        assertThat(CommandLine.text(redis.send(CommandRequest.of("APPEND", key, text))))
+                .isEqualTo(Integer.toString(length));
+        return text;
     }
 
     @Test
