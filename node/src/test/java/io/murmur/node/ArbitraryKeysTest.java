@@ -50,7 +50,7 @@ class ArbitraryKeysTest {
             SHA1);
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     private MurmurClient client;
     private Cache<String, String> cache;

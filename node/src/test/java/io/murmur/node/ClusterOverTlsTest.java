@@ -15,7 +15,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +44,10 @@ class ClusterOverTlsTest {
     void start() throws Exception {
         log = new LogLines("io.murmur");
         files = new SecurityFiles(folder);
-        cluster = new TestCluster(folder, List.of("a", "b", "c"), files.settings());
+        Map<String, String> settings = new HashMap<>(files.settings());
+        // Each shard has its own connections, and TLS handshakes are slow.
+        settings.put("shards", "1");
+        cluster = new TestCluster(folder, List.of("a", "b", "c"), settings);
         cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         for (String name : List.of("a", "b", "c")) {
             files.ca().issue(name);
@@ -57,10 +64,11 @@ class ClusterOverTlsTest {
 
     private static void assertServes(MurmurClient client) {
         Cache<String, String> cache = TestCluster.strings(client);
-        for (int key = 0; key < 50; key++) {
-            cache.put("key-" + key, "value-" + key, ConsistencyLevel.ALL);
-            assertThat(cache.get("key-" + key, ConsistencyLevel.QUORUM)).contains("value-" + key);
-        }
+        Map<String, String> entries =
+                IntStream.range(0, 50).boxed().collect(Collectors.toMap(i -> "key-" + i, i -> "value-" + i));
+        RequestOptions all = RequestOptions.defaults().consistency(ConsistencyLevel.ALL);
+        assertThat(cache.putAll(entries, all).failed()).isEmpty();
+        assertThat(cache.getAll(entries.keySet(), all).succeeded()).isEqualTo(entries);
     }
 
     @Test

@@ -26,10 +26,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -116,11 +116,7 @@ class ClusterTest {
         try (MurmurClient client = cluster.client();
                 RawConnection raw = RawConnection.connectAsClient(cluster.port("b"))) {
             Cache<String, String> cache = TestCluster.strings(client);
-            Map<String, String> entries = new TreeMap<>();
-            for (int i = 0; i < 300; i++) {
-                entries.put("key-" + i, "value-" + i);
-            }
-
+            Map<String, String> entries = entries(300);
             var written = cache.putAll(entries, QUORUM);
             List<String> keys = new ArrayList<>(entries.keySet());
             keys.add("missing");
@@ -162,9 +158,7 @@ class ClusterTest {
     void acknowledgedWritesSurviveFullRestart() throws Exception {
         TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
         try (MurmurClient client = cluster.client()) {
-            for (int i = 0; i < 100; i++) {
-                TestCluster.strings(client).put("key-" + i, "value-" + i, QUORUM);
-            }
+            fill(client, 100);
         }
         cluster.close();
 
@@ -177,9 +171,7 @@ class ClusterTest {
 
         try (cluster;
                 MurmurClient client = cluster.client()) {
-            for (int i = 0; i < 100; i++) {
-                assertThat(TestCluster.strings(client).get("key-" + i, QUORUM)).contains("value-" + i);
-            }
+            assertFilled(client, 100);
         }
     }
 
@@ -222,9 +214,7 @@ class ClusterTest {
     void nodeWithLostDataRejoinsWithReplace() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
-            for (int i = 0; i < 100; i++) {
-                TestCluster.strings(client).put("key-" + i, "value-" + i, QUORUM);
-            }
+            fill(client, 100);
             NodeId previous = cluster.node("c").self();
             cluster.stop("c");
             delete(folder.resolve("c"));
@@ -250,9 +240,7 @@ class ClusterTest {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c");
                 MurmurClient client = cluster.client()) {
             Cache<String, String> cache = TestCluster.strings(client);
-            for (int i = 0; i < 300; i++) {
-                cache.put("key-" + i, "value-" + i, QUORUM);
-            }
+            fill(client, 300);
             cluster.add("d");
 
             Node joined = cluster.start("d");
@@ -272,9 +260,7 @@ class ClusterTest {
                 assertThat(cache.get("key-" + call % 300, QUORUM)).contains("value-" + call % 300);
                 return Objects.requireNonNull(cluster.node("a").ringIfFormed()).member(joined.self()) == null;
             });
-            for (int i = 0; i < 300; i++) {
-                assertThat(cache.get("key-" + i, QUORUM)).contains("value-" + i);
-            }
+            assertFilled(client, 300);
         }
     }
 
@@ -290,6 +276,21 @@ class ClusterTest {
             assertThat(failure).isInstanceOfAny(UnavailableException.class, RequestTimeoutException.class);
             return failure instanceof UnavailableException;
         });
+    }
+
+    private static Map<String, String> entries(int count) {
+        return IntStream.range(0, count).boxed().collect(Collectors.toMap(i -> "key-" + i, i -> "value-" + i));
+    }
+
+    private static void fill(MurmurClient client, int count) {
+        assertThat(TestCluster.strings(client).putAll(entries(count), QUORUM).failed())
+                .isEmpty();
+    }
+
+    private static void assertFilled(MurmurClient client, int count) {
+        Map<String, String> entries = entries(count);
+        assertThat(TestCluster.strings(client).getAll(entries.keySet(), QUORUM).succeeded())
+                .isEqualTo(entries);
     }
 
     private static long ownedBy(TestCluster cluster, String observer, NodeId owner) {

@@ -82,7 +82,7 @@ class CollectionViewsTest {
     private static final RequestOptions PATIENT = RequestOptions.defaults().timeout(Duration.ofMinutes(1));
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     private MurmurClient client;
     private Cache<String, String> cache;
@@ -630,6 +630,9 @@ class CollectionViewsTest {
     @Timeout(600)
     @OwnCluster
     void changesOfSeveralClientsAreAppliedOnceWhileANodeStops() throws Exception {
+        CLUSTER.get().add("c");
+        CLUSTER.get().start("c");
+        CLUSTER.get().awaitConnected();
         AtomicInteger started = new AtomicInteger();
         CompletableFuture<Void> isBusy = new CompletableFuture<>();
         Set<String> polled = ConcurrentHashMap.newKeySet();

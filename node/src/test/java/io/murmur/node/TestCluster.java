@@ -208,6 +208,8 @@ public final class TestCluster implements AutoCloseable {
                 throw new AssertionError(
                         node.getKey() + ": " + node.getValue().readiness().notReadyReason());
             }
+            // The control loop reports membership before it passes the ring to the shards. Let it finish.
+            node.getValue().engine().queryCluster(view -> view).join();
         }
         Await.until(
                 "the nodes have compared their clocks",
