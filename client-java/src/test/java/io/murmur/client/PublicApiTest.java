@@ -18,7 +18,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,9 +33,7 @@ import org.junit.jupiter.api.Test;
 /** Enforces the conventions of the exported packages. */
 class PublicApiTest {
 
-    private static final JavaClasses CLIENT = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.murmur.client");
+    private static final JavaClasses CLIENT = new ClassFileImporter().importPath("target/classes/io/murmur/client");
 
     private static final List<JavaClass> API = CLIENT.stream()
             .filter(type -> !isInternal(type) && !type.isAnonymousClass())

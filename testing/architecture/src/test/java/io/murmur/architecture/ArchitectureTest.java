@@ -32,7 +32,11 @@ class ArchitectureTest {
     static final JavaClasses MURMUR = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("generated/"))
-            .importPackages("io.murmur");
+            // Unlike importPackages, does not list the contents of each library and of the JDK.
+            .importUrls(ArchitectureTest.class
+                    .getClassLoader()
+                    .resources("io/murmur")
+                    .toList());
 
     private static final JavaClasses VIOLATIONS =
             new ClassFileImporter().importClasses(RuleViolations.class, Exposed.class);
