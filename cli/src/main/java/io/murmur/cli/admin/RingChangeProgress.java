@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 /** Polls a ring change until it ends, and prints a progress bar with the estimated remaining time. */
 final class RingChangeProgress {
 
+    /** Short, because a change that moves little data ends within milliseconds. */
+    private static final long FIRST_DELAY_MILLIS = 100;
+
     private final AdminHttpClient node;
     private final PrintWriter out;
 
@@ -29,11 +32,13 @@ final class RingChangeProgress {
     boolean awaitCompletion(ChangeStatus change, long startEpoch) throws IOException, InterruptedException {
         RemainingTime estimate = new RemainingTime(System.nanoTime());
         ProgressBar bar = new ProgressBar(out);
+        long delayMillis = FIRST_DELAY_MILLIS;
         ClusterStatus status = poll();
         while (status.change() != null && change.isSame(status.change().change())) {
             String left = estimate.left(status.done(), status.total(), System.nanoTime());
             bar.show(status.done(), status.total(), details(status, left));
-            TimeUnit.MILLISECONDS.sleep(bar.isTerminal() ? 200 : 1000);
+            TimeUnit.MILLISECONDS.sleep(delayMillis);
+            delayMillis = Math.min(2 * delayMillis, bar.isTerminal() ? 200 : 1000);
             status = poll();
         }
         ChangeStatus.Ended last = status.lastChange();
