@@ -180,7 +180,7 @@ class BoundedCacheTest {
 
     @Test
     void fullCacheLetsConsumersDrainStream() throws Exception {
-        try (TestCluster cluster = started(CacheOptions.defaults());
+        try (TestCluster cluster = TestCluster.started(folder, "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             redis.run("XGROUP CREATE s g 0 MKSTREAM");
             redis.run("XADD s 1 job first");
@@ -383,7 +383,7 @@ class BoundedCacheTest {
         all.addAll(List.of(words));
         all.addAll(List.of("--http", "127.0.0.1:" + node.httpPort()));
         StringWriter out = new StringWriter();
-        assertThat(Main.commandLine().setOut(new PrintWriter(out)).execute(all.toArray(String[]::new)))
+        assertThat(Main.commandLine("cache").setOut(new PrintWriter(out)).execute(all.toArray(String[]::new)))
                 .isZero();
         return out.toString();
     }

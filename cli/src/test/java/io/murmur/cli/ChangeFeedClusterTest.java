@@ -229,8 +229,9 @@ class ChangeFeedClusterTest {
             assertThat(cache().putAll(all, QUORUM).failed()).isEmpty();
 
             Map<String, String> missing = new HashMap<>(all);
+            ObjectMapper json = new ObjectMapper();
             while (!missing.isEmpty()) {
-                JsonNode change = new ObjectMapper().readTree(next(lines, "data: "));
+                JsonNode change = json.readTree(next(lines, "data: "));
                 missing.remove(change.path("key").asText(), change.path("value").asText());
             }
             consumeUntil(feed, copy, all);
@@ -353,7 +354,7 @@ class ChangeFeedClusterTest {
         put("a", "\"1\"");
         StringWriter out = new StringWriter();
 
-        int code = Main.commandLine()
+        int code = Main.commandLine("changes")
                 .setOut(new PrintWriter(out))
                 .execute(
                         "changes",
@@ -431,7 +432,7 @@ class ChangeFeedClusterTest {
 
     private String showCache() {
         StringWriter out = new StringWriter();
-        Main.commandLine()
+        Main.commandLine("cache")
                 .setOut(new PrintWriter(out))
                 .execute(
                         "cache",

@@ -57,7 +57,7 @@ class ClientCertificateTest {
             String address = "127.0.0.1:" + cluster.port("a");
             Path token = Files.writeString(files.file("token"), SecurityFiles.TOKEN);
 
-            assertThat(Main.commandLine()
+            assertThat(Main.commandLine("put")
                             .execute(
                                     "put",
                                     "k",

@@ -2,8 +2,6 @@ package io.murmur.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cli.admin.BackupCommand;
-import io.murmur.cli.admin.ExportCommand;
 import io.murmur.cli.backup.BackupKey;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.ChangeArchive;
@@ -30,14 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Tests the options {@code --key-file} and {@code --keep} of the backup commands. */
 @Timeout(180)
 class EncryptedBackupTest {
-
-    private static final CommandLine.IExecutionExceptionHandler ON_FAILURE =
-            Main.commandLine().getExecutionExceptionHandler();
 
     @TempDir
     private Path folder = Path.of(".");
@@ -48,12 +42,7 @@ class EncryptedBackupTest {
     /** Runs a command, whose words have no spaces, asserts its exit code and returns its output. */
     private static String run(int exitCode, String line) {
         StringWriter out = new StringWriter();
-        // Building the whole command line each time would take most of this test's time.
-        int code = new CommandLine(line.startsWith("export") ? new ExportCommand() : new BackupCommand())
-                .setExecutionExceptionHandler(ON_FAILURE)
-                .setOut(new PrintWriter(out))
-                .setErr(new PrintWriter(out))
-                .execute(line.substring(line.indexOf(' ') + 1).split(" "));
+        int code = Main.run(new PrintWriter(out), new PrintWriter(out), line.split(" "));
         assertThat(code).as(out.toString()).isEqualTo(exitCode);
         return out.toString();
     }

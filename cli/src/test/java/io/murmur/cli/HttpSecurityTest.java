@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -57,9 +58,8 @@ class HttpSecurityTest {
                 SecurityFiles.user("alice", "{ \"*\": [read, write], default: [admin] }"),
                 SecurityFiles.tokenUser().replace("default: [read, write]", "\"*\": [admin]"));
         cluster = new TestCluster(folder, List.of("a"), files.settings());
-        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
-        cluster.start("a", files.certificate("a"));
-        cluster.awaitConnected();
+        assertThat(cluster.start("a", files.certificate("a")).awaitReady(20, TimeUnit.SECONDS))
+                .isTrue();
         https = HttpClient.newBuilder()
                 .sslContext(Tls.context(Pem.certificates(files.file("ca.pem"))))
                 .build();

@@ -3,11 +3,14 @@ package io.murmur.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +21,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,13 +51,12 @@ final class LauncherTest {
             }
             """;
 
-    @TempDir
-    private Path home;
+    private static Path home;
+    private static Path target;
 
-    private Path target;
-
-    @BeforeEach
-    void buildAndTrain() throws IOException, InterruptedException {
+    @BeforeAll
+    static void buildAndTrain(@TempDir Path folder) throws IOException, InterruptedException {
+        home = folder;
         target = home.resolve("installation");
         Files.createDirectories(target.resolve("lib"));
         Files.copy(Path.of("bin", "murmur"), target.resolve("murmur"));
@@ -62,6 +65,23 @@ final class LauncherTest {
         train();
         assertEquals("main one, library one", murmur(""));
         assertEquals(1, archives().size(), "the training run created no archive");
+        copy(target, home.resolve("trained"));
+    }
+
+    /** Keeps the paths and modification times of the JARs, on which the archive depends. */
+    @BeforeEach
+    void restoreTrainedBuild() throws IOException {
+        MoreFiles.deleteRecursively(target, RecursiveDeleteOption.ALLOW_INSECURE);
+        copy(home.resolve("trained"), target);
+        Files.writeString(home.resolve("errors"), "");
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
     }
 
     @Test
@@ -103,7 +123,7 @@ final class LauncherTest {
         buildMain("two");
 
         assertThat(murmur(print)).endsWith("main two, library one").doesNotContain(archive);
-        assertEquals(1, countMessages(TRAINING));
+        assertEquals(0, countMessages(TRAINING));
         assertEquals(1, countMessages(HINT));
     }
 
@@ -125,7 +145,7 @@ final class LauncherTest {
             assertEquals("", output(training));
         }
         assertEquals("main two, library one", murmur(""));
-        assertEquals(2, countMessages(TRAINING), "one training run for each of the two builds");
+        assertEquals(1, countMessages(TRAINING));
     }
 
     @Test
@@ -142,7 +162,7 @@ final class LauncherTest {
 
     // ---- Fake build
 
-    private void buildMain(String build) throws IOException {
+    private static void buildMain(String build) throws IOException {
         String source = """
                 package io.murmur.cli;
                 public final class Main {
@@ -154,7 +174,7 @@ final class LauncherTest {
         jar(JAR, List.of("io/murmur/cli/Main", "io/murmur/cli/TrainingRun"), List.of(source, TRAINING_RUN));
     }
 
-    private void buildLibrary(String name, String build) throws IOException {
+    private static void buildLibrary(String name, String build) throws IOException {
         String source = """
                 package library;
                 public final class Library {
@@ -167,7 +187,7 @@ final class LauncherTest {
     }
 
     /** Writes an uncompressed JAR, so that builds whose names have equal length also have equal size. */
-    private void jar(String name, List<String> classes, List<String> sources) throws IOException {
+    private static void jar(String name, List<String> classes, List<String> sources) throws IOException {
         Path compiled = Files.createDirectories(home.resolve("classes"));
         List<String> arguments = new ArrayList<>(List.of(
                 "-d", compiled.toString(), "-cp", target.resolve(LIBRARY).toString()));
@@ -193,7 +213,7 @@ final class LauncherTest {
         Files.setLastModifiedTime(jar, BUILT);
     }
 
-    private List<Path> archives() throws IOException {
+    private static List<Path> archives() throws IOException {
         try (Stream<Path> files = Files.list(target)) {
             return files.filter(file ->
                             file.toString().endsWith(".aot") || file.toString().endsWith(".jsa"))
@@ -204,21 +224,21 @@ final class LauncherTest {
     // ---- Launcher
 
     /** Runs {@code murmur node} with the current JDK and the given JVM options, and returns its output. */
-    private String murmur(String javaOptions) throws IOException, InterruptedException {
+    private static String murmur(String javaOptions) throws IOException, InterruptedException {
         return output(start("node", javaOptions));
     }
 
-    private void train() throws IOException, InterruptedException {
+    private static void train() throws IOException, InterruptedException {
         output(start("train", ""));
     }
 
-    private long countMessages(String text) throws IOException {
+    private static long countMessages(String text) throws IOException {
         return Files.readAllLines(home.resolve("errors")).stream()
                 .filter(line -> line.contains(text))
                 .count();
     }
 
-    private Process start(String command, String javaOptions) throws IOException {
+    private static Process start(String command, String javaOptions) throws IOException {
         ProcessBuilder launcher = new ProcessBuilder(
                         "bash", target.resolve("murmur").toString(), command)
                 .redirectError(

@@ -148,7 +148,9 @@ class OldBackupsTest {
         assertThat(redis("SORT large-set ALPHA")).isEqualTo(elements.toString());
         assertThat(redis("HMGET large-hash " + String.join(" ", elements)))
                 .isEqualTo(IntStream.range(0, size).boxed().toList().toString());
-        assertThat(redis("XRANGE stream - +")).containsSubsequence(elements);
+        assertThat(redis("XRANGE stream - +").split("\\W+"))
+                .filteredOn(elements::contains)
+                .containsExactlyElementsOf(elements);
         assertThat(redis("RPUSH large-list more")).isEqualTo(Integer.toString(size + 1));
     }
 

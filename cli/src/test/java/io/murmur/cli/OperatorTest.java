@@ -188,7 +188,7 @@ class OperatorTest {
             assertThat(out.toString()).contains("no ring change is in progress");
             int http = a.httpPort();
             cluster.stop("a");
-            assertThat(Main.commandLine().setErr(new PrintWriter(err)).execute("status", "--http", "127.0.0.1:" + http))
+            assertThat(Main.run(new PrintWriter(out), new PrintWriter(err), "status", "--http", "127.0.0.1:" + http))
                     .isEqualTo(1);
             assertThat(err.toString()).contains("connection refused");
         }

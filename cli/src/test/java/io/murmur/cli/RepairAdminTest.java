@@ -305,7 +305,7 @@ class RepairAdminTest {
     }
 
     @Test
-    void showsAntiEntropyPerShardAndInTotal() throws Exception {
+    void showsAntiEntropyProgressAndEqualDigestsAfterRepair() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
             Node a = cluster.node("a");
             assertThat(runCli(a, "repair")).isZero();
@@ -319,17 +319,8 @@ class RepairAdminTest {
             assertThat(sum(cluster, "/anti-entropy", "/sinceStart/partitionsCompleted", "a", "b"))
                     .isGreaterThanOrEqualTo(16);
             assertThat(get(a, "/metrics").body()).contains("murmur_sync_oldest_unsynced_seconds ");
-        }
-    }
-
-    @Test
-    void equalReplicasShowEqualDigests() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, "a", "b")) {
-            Node a = cluster.node("a");
-            assertThat(runCli(a, "repair")).isZero();
 
             JsonNode digests = getJson(a, "/anti-entropy/digests").path("digests");
-
             assertThat(digests)
                     .hasSize(16)
                     .isEqualTo(

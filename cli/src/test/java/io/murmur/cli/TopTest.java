@@ -36,7 +36,7 @@ class TopTest {
     void rejectsCacheWithoutKey() {
         StringWriter err = new StringWriter();
 
-        int exitCode = Main.commandLine().setErr(new PrintWriter(err)).execute("top", "--cache", "sessions");
+        int exitCode = Main.commandLine("top").setErr(new PrintWriter(err)).execute("top", "--cache", "sessions");
 
         assertThat(exitCode).isNotZero();
         assertThat(err.toString()).contains("--cache needs --key");

@@ -225,20 +225,23 @@ class RoutingTest {
 
     @Test
     void failsAsOverloadedWhenSendBufferIsFull() {
-        Cache<String, String> texts =
-                FakeCluster.texts(cluster.client(builder -> builder.minAttemptTimeout(Duration.ofMinutes(1))));
-        cluster.nodes().forEach(node -> node.when(ClientRequest.class, (request, peer) -> peer.stopReading()));
-        String large = "v".repeat(8 << 20);
-        RequestOptions briefly = RequestOptions.defaults().timeout(Duration.ofSeconds(1));
+        try (FakeCluster single = FakeCluster.of(1)) {
+            Cache<String, byte[]> cache = single.client(builder -> builder.minAttemptTimeout(Duration.ofMinutes(1)))
+                    .cache("texts", Codec.string(), Codec.bytes());
+            single.node(1).when(ClientRequest.class, (request, peer) -> peer.stopReading());
+            byte[] large = new byte[8 << 20];
+            RequestOptions briefly = RequestOptions.defaults().timeout(Duration.ofSeconds(1));
 
-        List<CompletableFuture<Throwable>> failures = IntStream.range(0, 30)
-                .mapToObj(key -> texts.async().put("key" + key, large, briefly).handle((done, failure) -> failure))
-                .toList();
+            List<CompletableFuture<Throwable>> failures = IntStream.range(0, 10)
+                    .mapToObj(key ->
+                            cache.async().put("key" + key, large, briefly).handle((done, failure) -> failure))
+                    .toList();
 
-        assertThat(failures.stream().map(CompletableFuture::join).toList())
-                .anySatisfy(failure -> assertThat(failure)
-                        .isInstanceOf(OverloadedException.class)
-                        .hasMessageContaining("send fewer requests concurrently"));
+            assertThat(failures.stream().map(CompletableFuture::join).toList())
+                    .anySatisfy(failure -> assertThat(failure)
+                            .isInstanceOf(OverloadedException.class)
+                            .hasMessageContaining("send fewer requests concurrently"));
+        }
     }
 
     private static int probes(FakeNode node) {

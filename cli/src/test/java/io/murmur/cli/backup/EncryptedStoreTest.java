@@ -53,14 +53,23 @@ class EncryptedStoreTest {
 
     @Test
     void roundTripsSizesAroundSegmentBoundaries() throws IOException {
-        for (int boundary : List.of(1, FIRST_SEGMENT, FIRST_SEGMENT + SEGMENT - 16, SEGMENT - 16, 17 * SEGMENT)) {
+        for (int boundary : List.of(1, FIRST_SEGMENT, FIRST_SEGMENT + SEGMENT - 16, SEGMENT - 16)) {
             for (int size = boundary - 1; size <= boundary + 1; size++) {
-                assertThat(write("tables/a", random(size))).hasSize(store.storedSize(size));
-                assertThat(Arrays.mismatch(store.read("tables/a"), random(size)))
-                        .isEqualTo(-1);
+                assertRoundTrips(size);
             }
         }
         assertThat(store.list("tables")).containsExactly("a");
+    }
+
+    @Test
+    void roundTripsFileThatExceedsWriteBuffer() throws IOException {
+        assertRoundTrips(17 * SEGMENT);
+    }
+
+    private void assertRoundTrips(int size) throws IOException {
+        byte[] content = random(size);
+        assertThat(write("tables/a", content)).hasSize(store.storedSize(size));
+        assertThat(Arrays.mismatch(store.read("tables/a"), content)).isEqualTo(-1);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,9 @@ class ZipfTest {
     void mapsRanksToDistinctKeys() {
         for (int keys : new int[] {1, 2, 999, 1000, 200_000, 1 << 20}) {
             Zipf of = new Zipf(keys);
-            assertThat(IntStream.range(0, keys).map(of::key).distinct().count()).isEqualTo(keys);
+            BitSet used = new BitSet();
+            IntStream.range(0, keys).map(of::key).forEach(used::set);
+            assertThat(used.cardinality()).isEqualTo(keys);
         }
     }
 

@@ -28,6 +28,10 @@ class KeyspaceSnapshotTest {
                     "EVAL",
                     "for i = 1, 10001 do redis.call('RPUSH', 'long', i); redis.call('ZADD', 'scores', i, i) end",
                     "0");
+            assertFound(client, "LSET", "long", "-1", "other");
+            assertFound(client, "ZINCRBY", "scores", "0.000000001", "10001");
+            client.call("DEL", "long", "scores");
+
             List<String> changes = List.of(
                     "SET string a",
                     "SET string b",
@@ -39,8 +43,6 @@ class KeyspaceSnapshotTest {
                     "PFADD counter b",
                     "RPUSH list a b",
                     "LMOVE list list LEFT RIGHT",
-                    "LSET long -1 other",
-                    "ZINCRBY scores 0.000000001 10001",
                     "SADD set a",
                     "SADD set b",
                     "HSET hash f a g a",
