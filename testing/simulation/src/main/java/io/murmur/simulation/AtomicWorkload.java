@@ -124,7 +124,13 @@ public final class AtomicWorkload implements Workload {
 
     @Override
     public boolean isDone() {
-        return clients.stream().allMatch(AtomicClient::isDone);
+        // Runs after every event, so it avoids a stream.
+        for (AtomicClient client : clients) {
+            if (!client.isDone()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

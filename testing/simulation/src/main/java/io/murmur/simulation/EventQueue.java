@@ -31,9 +31,23 @@ final class EventQueue implements EventScheduler {
 
     @Override
     public Timers.Timer at(long nanos, Runnable task) {
-        Event event = new Event(Math.max(nanos, nowNanos), sequence++, task);
+        return at(nanos, this, task);
+    }
+
+    /** Schedules an event on behalf of another scheduler; see {@link #cancelAll}. */
+    Timers.Timer at(long nanos, EventScheduler owner, Runnable task) {
+        Event event = new Event(Math.max(nanos, nowNanos), sequence++, owner, task);
         events.add(event);
         return event;
+    }
+
+    /** Cancels the pending events of a scheduler. */
+    void cancelAll(EventScheduler owner) {
+        for (Event event : events) {
+            if (event.owner.equals(owner)) {
+                event.cancel();
+            }
+        }
     }
 
     /**
@@ -69,12 +83,14 @@ final class EventQueue implements EventScheduler {
     private static final class Event implements Comparable<Event>, Timers.Timer {
         private final long atNanos;
         private final long sequence;
+        private final EventScheduler owner;
         /** Null after cancellation, so that the task can be garbage collected before it is due. */
         private @Nullable Runnable task;
 
-        Event(long atNanos, long sequence, Runnable task) {
+        Event(long atNanos, long sequence, EventScheduler owner, Runnable task) {
             this.atNanos = atNanos;
             this.sequence = sequence;
+            this.owner = owner;
             this.task = task;
         }
 

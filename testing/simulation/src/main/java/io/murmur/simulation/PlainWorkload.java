@@ -164,7 +164,13 @@ public final class PlainWorkload implements Workload {
 
     @Override
     public boolean isDone() {
-        return clients.stream().allMatch(SimulatedClient::isDone);
+        // Runs after every event, so it avoids a stream.
+        for (SimulatedClient client : clients) {
+            if (!client.isDone()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 /** The contents of a simulated file. Tracks which bytes are synced, unsynced, or lost to a failed fsync. */
 final class SimulatedFile {
 
-    private byte[] bytes = new byte[256];
+    private final SparseBytes bytes = new SparseBytes();
     private int size;
     private int syncedSize;
     /** The content that appends overwrite. It follows the appended bytes until the file is truncated. */
@@ -31,7 +31,7 @@ final class SimulatedFile {
 
     /** Lets appends start at the beginning of the file. Treats the current content as durable. */
     void rewind() {
-        old = Arrays.copyOf(bytes, size());
+        old = bytes.copyOfRange(0, size());
         size = 0;
         syncedSize = 0;
         isTruncated = false;
@@ -45,16 +45,14 @@ final class SimulatedFile {
 
     void append(ByteBuffer source) {
         int length = source.remaining();
-        if (bytes.length - size < length) {
-            bytes = Arrays.copyOf(bytes, Math.max(size + length, bytes.length * 2));
-        }
-        source.get(bytes, size, length);
+        bytes.write(size, source);
         size += length;
     }
 
     int read(long position, ByteBuffer into) {
         int length = (int) Math.max(0, Math.min(size() - position, into.remaining()));
-        into.put(bytes, (int) Math.min(position, size()), length);
+        int from = (int) Math.min(position, size());
+        bytes.read(from, from + length, into);
         return length;
     }
 
@@ -71,7 +69,10 @@ final class SimulatedFile {
     }
 
     void flipBit(long position, int bit) {
-        bytes[Math.toIntExact(position)] ^= (byte) (1 << bit);
+        int at = Math.toIntExact(position);
+        byte[] flipped = bytes.copyOfRange(at, at + 1);
+        flipped[0] ^= (byte) (1 << bit);
+        bytes.write(at, ByteBuffer.wrap(flipped));
     }
 
     /** Simulates a power loss: preserves the synced bytes and a random part of the rest. */
@@ -93,8 +94,6 @@ final class SimulatedFile {
 
     /** Undoes the appends to a range, which then has the old content or zeros. */
     private void revert(int from, int to) {
-        for (int at = from; at < to; at++) {
-            bytes[at] = at < old.length ? old[at] : 0;
-        }
+        bytes.write(from, ByteBuffer.wrap(from < old.length ? Arrays.copyOfRange(old, from, to) : new byte[to - from]));
     }
 }
