@@ -171,11 +171,11 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
         Rescan(int firstSlot, int lastSlot) {
             this.firstSlot = firstSlot;
             this.lastSlot = lastSlot;
-            this.digests =
-                    new SlotDigest[lastSlot - firstSlot + 1][replicas.counts().size()];
-            for (SlotDigest[] each : digests) {
-                Arrays.fill(each, SlotDigest.EMPTY);
-            }
+            this.digests = new SlotDigest[lastSlot - firstSlot + 1][];
+            // Slots share one array until add() replaces it.
+            SlotDigest[] empty = new SlotDigest[replicas.counts().size()];
+            Arrays.fill(empty, SlotDigest.EMPTY);
+            Arrays.fill(digests, empty);
         }
 
         void abandon() {
@@ -199,8 +199,9 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
         }
 
         void add(int slot, int factorIndex, SlotDigest delta) {
-            SlotDigest[] digest = digests[slot - firstSlot];
+            SlotDigest[] digest = digests[slot - firstSlot].clone();
             digest[factorIndex] = Digests.plus(digest[factorIndex], delta);
+            digests[slot - firstSlot] = digest;
         }
 
         /**

@@ -4,6 +4,7 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Digest;
+import java.util.List;
 
 /**
  * Computes and combines {@link SlotDigest}s. A digest is a sum of entry hashes, so it is independent of entry order,
@@ -25,6 +26,18 @@ final class Digests {
     static SlotDigest plus(SlotDigest first, SlotDigest second) {
         return new SlotDigest(
                 first.sum() + second.sum(), first.entries() + second.entries(), first.bytes() + second.bytes());
+    }
+
+    static SlotDigest sum(List<SlotDigest> digests) {
+        long sum = 0;
+        long entries = 0;
+        long bytes = 0;
+        for (SlotDigest digest : digests) {
+            sum += digest.sum();
+            entries += digest.entries();
+            bytes += digest.bytes();
+        }
+        return new SlotDigest(sum, entries, bytes);
     }
 
     /** Returns whether two digests describe the same entries. Byte sizes are ignored. */

@@ -40,9 +40,7 @@ final class MerkleDiffRemote {
 
     /** Gives later requests the time to scan slots of the given sizes. */
     void allowScanOf(List<SyncReply.SlotDigest> slots) {
-        partitionBytes = Math.max(
-                partitionBytes,
-                slots.stream().mapToLong(SyncReply.SlotDigest::bytes).sum());
+        partitionBytes = Math.max(partitionBytes, Digests.sum(slots).bytes());
     }
 
     void cancel() {

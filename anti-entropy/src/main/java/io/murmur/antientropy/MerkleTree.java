@@ -32,7 +32,7 @@ final class MerkleTree {
     private static final int BYTES = 2;
     private static final int UPDATE_BATCH_SIZE = 64;
 
-    private final List<Integer> replicas;
+    private final int[] replicas;
     private final BitSet known = new BitSet(Slots.COUNT);
 
     /**
@@ -52,7 +52,7 @@ final class MerkleTree {
     private int pendingCount;
 
     MerkleTree(List<Integer> replicas) {
-        this.replicas = replicas;
+        this.replicas = replicas.stream().mapToInt(Integer::intValue).toArray();
         this.digests = new long[replicas.size()][Slots.COUNT * WIDTH];
     }
 
@@ -113,8 +113,8 @@ final class MerkleTree {
         long sum = 0;
         long count = 0;
         long weight = 0;
-        for (int factorIndex = 0; factorIndex < replicas.size(); factorIndex++) {
-            if (replicas.get(factorIndex) >= minReplicas) {
+        for (int factorIndex = 0; factorIndex < replicas.length; factorIndex++) {
+            if (replicas[factorIndex] >= minReplicas) {
                 sum += digests[factorIndex][slot * WIDTH];
                 count += digests[factorIndex][slot * WIDTH + ENTRIES];
                 weight += digests[factorIndex][slot * WIDTH + BYTES];

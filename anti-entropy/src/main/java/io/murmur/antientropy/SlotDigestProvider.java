@@ -26,7 +26,7 @@ interface SlotDigestProvider {
         record Computed(List<SlotDigest> digests) implements Result {
             /** Returns the Merkle root, which is the sum of the slot digests. */
             SlotDigest root() {
-                return digests.stream().reduce(SlotDigest.EMPTY, Digests::plus);
+                return Digests.sum(digests);
             }
         }
 

@@ -37,7 +37,6 @@ import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
-import io.murmur.model.Slots;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
@@ -57,7 +56,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * The part of a node that one event loop runs: coordinators, replica, hints and anti-entropy for each partition
@@ -165,10 +163,7 @@ public final class EngineShard {
         quorum.setLastChanges(lastChanges);
         quorum.clockGate().update(clocks.status());
         clocks.raiseHighWater(quorum.highWaterMillis());
-        clocks.raiseHighWater(IntStream.range(0, Slots.COUNT)
-                .mapToLong(store.purgeBoundaries(index)::of)
-                .max()
-                .orElseThrow());
+        clocks.raiseHighWater(store.highestPurgeBoundary(index));
         this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares, EmptyQueues::isUnused);
         this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
         this.watcher = new KeyWatcher(quorumEnvironment, quorumSettings.caches(), quorum.plans(), waiters);

@@ -167,7 +167,7 @@ public final class ReplicaStore implements AutoCloseable {
         compactions.startIfNeeded();
         garbageCheck.schedule();
         new Scrub(tables, threads, jobs, counters, damageHandler).start();
-        if (hasPurgeBoundaries()) {
+        if (slotMetadata.hasPurgeBoundaries()) {
             purgeCycle.onBoundaryRaised();
         }
     }
@@ -182,15 +182,6 @@ public final class ReplicaStore implements AutoCloseable {
 
     private void reclaimSpace() {
         reclaimer.schedule();
-    }
-
-    private boolean hasPurgeBoundaries() {
-        for (int slot = 0; slot < Slots.COUNT; slot++) {
-            if (slotMetadata.purgeBoundary(slot) > PurgeBoundaries.NONE) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /**
@@ -284,6 +275,11 @@ public final class ReplicaStore implements AutoCloseable {
     /** Returns a shard's purge boundaries, for use on that shard's thread. */
     public PurgeBoundaries purgeBoundaries(int shard) {
         return shards.get(shard).purgeBoundaries();
+    }
+
+    /** Returns the highest purge boundary that a shard has had since the store was opened. Call it on its thread. */
+    public long highestPurgeBoundary(int shard) {
+        return shards.get(shard).purgeBoundaries().highestEver();
     }
 
     /** Returns the range tombstones of all shards. They may be used on any thread. */

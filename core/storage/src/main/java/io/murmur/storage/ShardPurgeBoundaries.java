@@ -58,10 +58,17 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
 
     /** Loads the durable purge boundaries. */
     void load() {
+        if (!slotMetadata.hasPurgeBoundaries()) {
+            return;
+        }
         for (int slot = 0; slot < Slots.COUNT; slot++) {
             effective[slot] = owns.test(slot) ? slotMetadata.purgeBoundary(slot) : NONE;
             highestEver = Math.max(highestEver, effective[slot]);
         }
+    }
+
+    long highestEver() {
+        return highestEver;
     }
 
     @Override

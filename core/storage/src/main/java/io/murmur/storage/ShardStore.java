@@ -562,7 +562,7 @@ final class ShardStore implements Storage {
 
     // ---- purge boundaries
 
-    PurgeBoundaries purgeBoundaries() {
+    ShardPurgeBoundaries purgeBoundaries() {
         return purgeBoundaries;
     }
 
@@ -682,7 +682,7 @@ final class ShardStore implements Storage {
         public void onRebuildNeeded(Runnable callback) {
             rebuildListener = callback;
             for (int slot = 0; slot < Slots.COUNT; slot++) {
-                if (owns(slot) && slotMetadata.isDamaged(slot)) {
+                if (slotMetadata.isDamaged(slot) && owns(slot)) {
                     callback.run();
                     return;
                 }

@@ -1,7 +1,6 @@
 package io.murmur.quorum.replica;
 
 import io.murmur.model.Slots;
-import java.util.Arrays;
 
 /**
  * Tracks the highest unsigned timestamp of each slot. Updates are buffered and applied in one loop, so that their CPU
@@ -11,6 +10,7 @@ final class SlotMaximums {
 
     private static final int BATCH_SIZE = 64;
 
+    private final long initial;
     private final long[] bySlot = new long[Slots.COUNT];
     private final int[] waitingSlots = new int[BATCH_SIZE];
     private final long[] waitingTimestamps = new long[BATCH_SIZE];
@@ -18,7 +18,7 @@ final class SlotMaximums {
 
     /** Creates a tracker in which every slot starts at the timestamp {@code initial}. */
     SlotMaximums(long initial) {
-        Arrays.fill(bySlot, initial);
+        this.initial = initial;
     }
 
     void add(int slot, long timestamp) {
@@ -32,7 +32,7 @@ final class SlotMaximums {
     /** Returns the highest timestamp in the inclusive slot range. */
     long of(int firstSlot, int lastSlot) {
         flush();
-        long greatest = 0;
+        long greatest = initial;
         for (int slot = firstSlot; slot <= lastSlot; slot++) {
             greatest = unsignedMax(greatest, bySlot[slot]);
         }

@@ -28,13 +28,19 @@ final class MemtableIndex {
     private static final int[] NO_HASHES = {0};
     private static final Object[] NO_RECORDS = new Object[1];
 
+    // The arrays of an empty index. Copying them is faster than filling new ones.
+    private static final int[][] EMPTY_HASHES =
+            Collections.nCopies(Slots.COUNT, NO_HASHES).toArray(int[][]::new);
+    private static final Object[][] EMPTY_UNSORTED =
+            Collections.nCopies(Slots.COUNT, NO_RECORDS).toArray(Object[][]::new);
+
     private final PackedCells records;
 
     /** Per slot: the number of unsorted records at index 0, followed by their hashes. */
-    private final int[][] hashes = new int[Slots.COUNT][];
+    private final int[][] hashes = EMPTY_HASHES.clone();
 
     /** Per slot: the unsorted records, at the same indexes as their hashes. */
-    private final Object[][] unsorted = new Object[Slots.COUNT][];
+    private final Object[][] unsorted = EMPTY_UNSORTED.clone();
 
     private final @Nullable SortedRecords[] sorted = new SortedRecords[Slots.COUNT];
 
@@ -45,8 +51,6 @@ final class MemtableIndex {
 
     MemtableIndex(PackedCells records) {
         this.records = records;
-        Arrays.fill(hashes, NO_HASHES);
-        Arrays.fill(unsorted, NO_RECORDS);
     }
 
     /** Returns the record of a key; null when there is none. */

@@ -13,6 +13,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -123,12 +124,7 @@ public final class SlotMetadata {
         // Run-length encoded, since the slots of a partition usually have the same state.
         int end;
         for (int slot = 0; slot < Slots.COUNT; slot = end) {
-            end = slot + 1;
-            while (end < Slots.COUNT
-                    && purgeBoundaries[end] == purgeBoundaries[slot]
-                    && damaged.get(end) == damaged.get(slot)) {
-                end++;
-            }
+            end = endOfRun(slot);
             out.writeInt(end - slot);
             out.writeLong(purgeBoundaries[slot]);
             out.writeBoolean(damaged.get(slot));
@@ -140,6 +136,15 @@ public final class SlotMetadata {
             out.writeUTF(loss.cause);
         }
         return bytes.toByteArray();
+    }
+
+    /** Returns the first later slot whose state differs from that of {@code slot}, or {@link Slots#COUNT}. */
+    private int endOfRun(int slot) {
+        int damageChange = damaged.get(slot) ? damaged.nextClearBit(slot) : damaged.nextSetBit(slot);
+        int limit = damageChange < 0 ? Slots.COUNT : damageChange;
+        // Compares each boundary with the next one.
+        int offset = Arrays.mismatch(purgeBoundaries, slot, limit - 1, purgeBoundaries, slot + 1, limit);
+        return offset < 0 ? limit : slot + offset + 1;
     }
 
     // ---- writing
@@ -182,6 +187,16 @@ public final class SlotMetadata {
     /** Returns a slot's durable purge boundary, unless damage has reset it. */
     public synchronized long purgeBoundary(int slot) {
         return Math.min(purgeBoundaries[slot], durablePurgeBoundaries[slot]);
+    }
+
+    /** Returns whether any slot has a purge boundary, which may not be durable yet. */
+    public synchronized boolean hasPurgeBoundaries() {
+        for (int slot = 0; slot < Slots.COUNT; slot = endOfRun(slot)) {
+            if (purgeBoundaries[slot] > PurgeBoundaries.NONE) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Requests higher purge boundaries, which take effect at the next {@link #write}. Skips damaged slots. */
@@ -303,7 +318,9 @@ public final class SlotMetadata {
 
     /** Returns one message for each data loss that has not been rebuilt yet. */
     public synchronized List<String> damageMessages() {
-        return losses.stream().map(SlotMetadata::describe).toList();
+        return losses.isEmpty()
+                ? List.of()
+                : losses.stream().map(SlotMetadata::describe).toList();
     }
 
     /** Returns a message that explains why a slot is damaged. */

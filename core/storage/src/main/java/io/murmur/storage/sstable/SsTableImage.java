@@ -10,6 +10,7 @@ import org.mapdb.DB;
 import org.mapdb.DBException;
 import org.mapdb.DBMaker;
 import org.mapdb.volume.ByteArrayVol;
+import org.mapdb.volume.SingleByteArrayVol;
 import org.mapdb.volume.Volume;
 
 /**
@@ -117,12 +118,7 @@ final class SsTableImage {
                     .readOnly()
                     .make();
         }
-        byte[] bytes = DiskFiles.readAll(disk, name);
-        Volume volume = ByteArrayVol.FACTORY.makeVolume(null, false);
-        volume.ensureAvailable(bytes.length);
-        for (int at = 0; at < bytes.length; at += 1 << 16) {
-            volume.putData(at, bytes, at, Math.min(1 << 16, bytes.length - at));
-        }
+        Volume volume = new SingleByteArrayVol(DiskFiles.readAll(disk, name));
         return DBMaker.volumeDB(volume, true).readOnly().make();
     }
 }
