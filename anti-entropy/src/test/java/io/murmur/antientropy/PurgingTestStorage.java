@@ -139,12 +139,19 @@ final class PurgingTestStorage implements Storage, PurgeBoundaries {
         if (next >= 0 && next <= lastSlot) {
             callback.accept(new ScanOutcome.Refused(StorageFault.DAMAGED, "damaged"));
         } else {
-            page(firstSlot, lastSlot, after, limit, callback);
+            page(firstSlot, lastSlot, after, limit, limit, callback);
         }
     }
 
-    private void page(int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-        storage.scan(firstSlot, lastSlot, after, Integer.MAX_VALUE, outcome -> {
+    /** Finds up to {@code limit} visible cells among the next {@code readLimit} stored ones, or else among all. */
+    private void page(
+            int firstSlot,
+            int lastSlot,
+            @Nullable Key after,
+            int limit,
+            int readLimit,
+            Consumer<ScanOutcome> callback) {
+        storage.scan(firstSlot, lastSlot, after, readLimit, outcome -> {
             switch (outcome) {
                 case ScanOutcome.Refused refused -> callback.accept(refused);
                 case ScanOutcome.CellPage page -> {
@@ -153,7 +160,11 @@ final class PurgingTestStorage implements Storage, PurgeBoundaries {
                             .filter(entry -> visible(entry.key(), entry.cell()) != null)
                             .limit(limit)
                             .forEach(visible::add);
-                    callback.accept(new ScanOutcome.CellPage(visible, visible.size() == limit));
+                    if (visible.size() < limit && page.more()) {
+                        page(firstSlot, lastSlot, after, limit, Integer.MAX_VALUE, callback);
+                    } else {
+                        callback.accept(new ScanOutcome.CellPage(visible, visible.size() == limit));
+                    }
                 }
             }
         });
@@ -215,7 +226,7 @@ final class PurgingTestStorage implements Storage, PurgeBoundaries {
             @Override
             public void scan(
                     int firstSlot, int lastSlot, @Nullable Key after, int limit, Consumer<ScanOutcome> callback) {
-                page(firstSlot, lastSlot, after, limit, callback);
+                page(firstSlot, lastSlot, after, limit, limit, callback);
             }
 
             @Override

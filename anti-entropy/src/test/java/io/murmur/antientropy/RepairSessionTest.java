@@ -523,6 +523,9 @@ class RepairSessionTest {
 
     @Test
     void repairsEveryPartitionWithinInterval() {
+        Duration interval = Duration.ofMinutes(5);
+        sync = new SyncWorld(
+                1, THREE, ONE_SHARD.withSchedule(ONE_SHARD.bytesPerSecond(), interval, PURGE_AFTER), SyncMutant.NONE);
         List<NodeId> nodes = List.of(A, B, C);
         Random random = new Random(5);
         for (int i = 0; i < 100; i++) {
@@ -532,7 +535,7 @@ class RepairSessionTest {
         sync.awaitWrites();
         nodes.forEach(node -> sync.shard(node).start());
 
-        sync.world.run(Duration.ofHours(1));
+        sync.world.run(interval);
 
         for (int any = 0; any < THREE.partitions(); any++) {
             assertThat(sync.storedCells(A, any))
@@ -543,7 +546,7 @@ class RepairSessionTest {
             }
         }
         assertThat(sync.shard(A).statistics().get(SyncCounter.LONGEST_UNSYNCED_MILLIS))
-                .isLessThan(3_600_000);
+                .isLessThan(interval.toMillis());
     }
 
     @Test

@@ -2,16 +2,16 @@ package io.murmur.antientropy;
 
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.model.ring.RingSteps;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Test rings. Nodes a, b and c are in separate zones and own every partition. Node d (in c's zone) joins, and node e
@@ -40,7 +40,13 @@ final class Rings {
     static final Ring E_LEAVES = start(FOUR, new RingChange.Leave(E));
     static final Ring E_IS_REMOVED = start(FOUR, new RingChange.Remove(E));
 
-    private static final Map<Integer, List<String>> TAGS = new LinkedHashMap<>();
+    private static final int TAGS_PER_PARTITION = 40;
+
+    /** The hash tags of each partition. */
+    private static final Map<Integer, List<String>> TAGS = IntStream.range(0, 2 * TAGS_PER_PARTITION * PARTITIONS)
+            .mapToObj(i -> "t" + i)
+            .collect(Collectors.groupingBy(
+                    tag -> THREE.partitionOf(Key.of("cache", tag).slot())));
 
     private Rings() {}
 
@@ -68,19 +74,7 @@ final class Rings {
 
     /** Returns the test key with the given number in a partition. */
     static Key key(int partition, int number) {
-        List<String> tags = TAGS.computeIfAbsent(partition, Rings::tags);
-        String tag = tags.get(number % tags.size());
+        String tag = Objects.requireNonNull(TAGS.get(partition)).get(number % TAGS_PER_PARTITION);
         return Key.of(number % 5 == 0 ? "other" : "cache", "{" + tag + "}" + number);
-    }
-
-    private static List<String> tags(int partition) {
-        int slots = Slots.COUNT / PARTITIONS;
-        List<String> tags = new ArrayList<>();
-        for (int i = 0; tags.size() < 40; i++) {
-            if (Key.of("cache", "t" + i).slot() / slots == partition) {
-                tags.add("t" + i);
-            }
-        }
-        return tags;
     }
 }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -208,7 +209,7 @@ final class SyncWorld {
 
     static Cell live(long timestamp, int bytes) {
         byte[] value = new byte[bytes];
-        new Random(timestamp).nextBytes(value);
+        new SplittableRandom(timestamp).nextBytes(value);
         return new Cell.Live(new Version(timestamp, Rings.A), Cell.NEVER, TypedValue.string(value));
     }
 

@@ -144,8 +144,9 @@ class GossiperTest {
     @Test
     void publishesLoadLessOftenInLargeCluster() {
         for (int number = 2; number < 302; number++) {
-            fixture.addLivePeer(number);
+            fixture.introduce(fixture.addUnknownPeer(number));
         }
+        fixture.advanceSeconds(2);
 
         assertThat(countLoadUpdates(60)).isBetween(2L, 3L);
     }

@@ -158,26 +158,26 @@ class RandomizedHintsTest {
 
         private void check(Totals totals) {
             for (SubmittedHint hint : hints) {
-                assertThat(hint.result().times).as(seed + " " + hint).isLessThanOrEqualTo(1);
+                assertThat(hint.result().times).as("%d %s", seed, hint).isLessThanOrEqualTo(1);
                 Boolean isStored = hint.result().isStored;
                 if (isStored == null) {
                     continue;
                 }
                 int partition = Rings.partition(hint.key());
                 if (!isStored) {
-                    assertThat(cluster.repairRequests).as(seed + " " + hint).contains(partition);
+                    assertThat(cluster.repairRequests).as("%d %s", seed, hint).contains(partition);
                     continue;
                 }
                 totals.stored++;
                 if (!hasArrived(hint, partition)) {
                     totals.late++;
-                    assertThat(isOld(hint)).as(seed + " " + hint).isTrue();
+                    assertThat(isOld(hint)).as("%d %s", seed, hint).isTrue();
                     assertThat(cluster.repairRequests).contains(partition);
                 }
             }
             for (HintWorld.Arrived arrived : cluster.arrived) {
                 assertThat(arrived.wallMillis())
-                        .as(seed + " " + arrived)
+                        .as("%d %s", seed, arrived)
                         .isLessThan(arrived.write().cell().version().wallMillis() + HintWorld.WINDOW.toMillis());
             }
             totals.crashes += crashes;

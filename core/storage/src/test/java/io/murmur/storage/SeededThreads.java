@@ -80,7 +80,11 @@ final class SeededThreads implements Clock, Timers {
     /** Runs one task of a random thread. Returns false if no task is queued. */
     boolean step() {
         List<ArrayDeque<Runnable>> busy = new ArrayList<>();
-        shards.stream().filter(tasks -> !tasks.isEmpty()).forEach(busy::add);
+        for (ArrayDeque<Runnable> tasks : shards) {
+            if (!tasks.isEmpty()) {
+                busy.add(tasks);
+            }
+        }
         if (!log.isEmpty()) {
             busy.add(log);
         }

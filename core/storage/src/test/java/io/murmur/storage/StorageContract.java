@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,7 +64,7 @@ public abstract class StorageContract {
 
     public static Cell live(long timestamp, int length) {
         byte[] value = new byte[length];
-        new Random(timestamp).nextBytes(value);
+        new SplittableRandom(timestamp).nextBytes(value);
         return new Cell.Live(new Version(timestamp, NODE), Cell.NEVER, TypedValue.string(value));
     }
 

@@ -27,7 +27,6 @@ import io.murmur.quorum.common.QuorumSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,10 +46,14 @@ class CasFairnessTest {
     private static final int CLIENTS_PER_NODE = 200;
     private static final long RUN_NANOS = 5_000_000_000L;
 
-    private record ScheduledTask(long atNanos, long order, Runnable task) {}
+    private record ScheduledTask(long atNanos, long order, Runnable task) implements Comparable<ScheduledTask> {
+        @Override
+        public int compareTo(ScheduledTask other) {
+            return atNanos != other.atNanos ? Long.compare(atNanos, other.atNanos) : Long.compare(order, other.order);
+        }
+    }
 
-    private final TreeSet<ScheduledTask> queue =
-            new TreeSet<>(Comparator.comparingLong(ScheduledTask::atNanos).thenComparingLong(ScheduledTask::order));
+    private final TreeSet<ScheduledTask> queue = new TreeSet<>();
     private final Map<NodeId, Node> nodes = new LinkedHashMap<>();
     private final Ring ring = Layouts.ring(3);
     private long nanos = 5_000_000_000L;

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -243,12 +244,17 @@ final class RegisterWorkload extends FaultyNodes {
     }
 
     private Call byWord(String word) {
-        return calls.stream().filter(call -> call.word.equals(word)).findFirst().orElseThrow();
+        for (Call call : calls) {
+            if (call.word.equals(word)) {
+                return call;
+            }
+        }
+        throw new AssertionError("no operation wrote " + word);
     }
 
     /** Checks that the later operation saw the earlier one's value or a successor of it. */
     private void checkOrder(Call earlier, Call later) {
-        String both = earlier + ", then " + later;
+        Supplier<String> both = () -> earlier + ", then " + later;
         if (earlier.version != null) {
             assertThat(later.version).as(both).isNotNull();
             if (later.isRead()) {

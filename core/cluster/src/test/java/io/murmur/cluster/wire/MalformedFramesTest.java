@@ -32,6 +32,7 @@ class MalformedFramesTest {
 
     private final MessageCodec codec = new PeerMessageCodec(new SettableClock(0, 0));
     private final WireWriter out = new WireWriter();
+    private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
@@ -149,7 +150,6 @@ class MalformedFramesTest {
     }
 
     private long allocatedBytes(byte[] frame) {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         Message message;
         try {

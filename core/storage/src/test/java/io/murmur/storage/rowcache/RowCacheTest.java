@@ -299,8 +299,12 @@ class RowCacheTest {
     private Cell live(int bytes) {
         timestamp++;
         byte[] value = new byte[bytes];
-        for (int i = 0; i < bytes; i++) {
+        int period = Math.min(bytes, 256);
+        for (int i = 0; i < period; i++) {
             value[i] = (byte) (timestamp * 31 + i);
+        }
+        for (int at = period; at < bytes; at += period) {
+            System.arraycopy(value, 0, value, at, Math.min(period, bytes - at));
         }
         return new Cell.Live(version(timestamp), Cell.NEVER, TypedValue.string(value));
     }

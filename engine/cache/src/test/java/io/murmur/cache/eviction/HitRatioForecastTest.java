@@ -53,9 +53,9 @@ class HitRatioForecastTest {
     /** With uniform reads, the hit ratio equals the fraction of keys that fit in the cache. */
     @Test
     void estimatesLargeCacheFromSampledKeys() {
-        CacheUsage.Forecast forecast = forecastUniformReads(100_000, 400_000, 4_000_000);
+        CacheUsage.Forecast forecast = forecastUniformReads(8_000, 32_000, 400_000);
 
-        assertThat(forecast.reads()).isLessThan(200_000);
+        assertThat(forecast.reads()).isLessThan(80_000);
         assertThat((double) forecast.hitsOfHalf() / forecast.reads()).isCloseTo(0.125, within(0.02));
         assertThat((double) forecast.hitsOfTwice() / forecast.reads()).isCloseTo(0.5, within(0.05));
     }

@@ -2,6 +2,7 @@ package io.murmur.cache.feed;
 
 import static io.murmur.quorum.ShardTestBench.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.murmur.cache.feed.ReportedReads.Values;
 import io.murmur.cluster.message.TrackingMessage.Change;
@@ -121,8 +122,9 @@ class ChangeJournalTest {
     @Test
     void deliversDiscardedKeyWhenItChangesAgain() {
         for (int i = 0; i < ChangeLog.MAX_ENTRIES; i++) {
-            change(Key.of("cache", "told-" + i));
-            assertThat(poll().keys()).containsExactly(Key.of("cache", "told-" + i));
+            Key key = Key.of("cache", "told-" + i);
+            change(key);
+            assertEquals(List.of(key), poll().keys());
         }
         change(A);
         for (int i = 0; i < ChangeLog.MAX_ENTRIES; i++) {
