@@ -39,15 +39,9 @@ class AllKilledTest {
 
     @Test
     @Tag("slow")
-    void everyAcknowledgedWriteIsFoundAfterAllNodesWereKilledAtOnce() throws Exception {
-        killAndVerify(1);
-    }
-
-    @Test
-    @Tag("soak")
     @Tag("scale")
-    void everyAcknowledgedWriteIsFoundAfterManyKills() throws Exception {
-        killAndVerify(Scale.of(30));
+    void everyAcknowledgedWriteIsFoundAfterAllNodesWereKilledAtOnce() throws Exception {
+        killAndVerify(Scale.of(1, 30));
     }
 
     private void killAndVerify(int kills) throws Exception {

@@ -73,15 +73,9 @@ class AtomicProcessesTest {
 
     @Test
     @Tag("faults")
-    void historiesAreLinearizableAfterKillsAndPauses() throws Exception {
-        injectFaultsAndCheck(3);
-    }
-
-    @Test
-    @Tag("soak")
     @Tag("scale")
-    void historiesAreLinearizableAfterManyKillsAndPauses() throws Exception {
-        injectFaultsAndCheck(Scale.of(60));
+    void historiesAreLinearizableAfterKillsAndPauses() throws Exception {
+        injectFaultsAndCheck(Scale.of(3, 60));
     }
 
     private void injectFaultsAndCheck(int faults) throws Exception {

@@ -424,9 +424,10 @@ class JavaTransactionsTest {
 
     @Test
     @Tag("soak")
-    void readsAndWritesAHundredThousandKeys() {
+    @Tag("scale")
+    void readsAndWritesVeryManyKeys() {
         List<String> keys =
-                IntStream.range(0, 100_000).mapToObj(i -> "key " + i).toList();
+                IntStream.range(0, Scale.of(100_000)).mapToObj(i -> "key " + i).toList();
 
         client.transaction(tx -> {
             assertThat(tx.getAll(counters, keys)).isEmpty();

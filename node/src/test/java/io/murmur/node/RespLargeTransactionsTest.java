@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.Scale;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -29,9 +30,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RespLargeTransactionsTest {
 
     private static final int REPLY_TIMEOUT_MILLIS = 120_000;
-    private static final int KEYS = 100_000;
+    private static final int MAX_KEYS = 100_000;
+    private static final int KEYS = Scale.of(MAX_KEYS);
 
-    /** The values of all keys add up to just over 64 MiB. */
+    /** The values of {@link #MAX_KEYS} keys add up to just over 64 MiB. */
     private static final String VALUE = "x".repeat(672);
 
     @RegisterExtension
@@ -60,23 +62,24 @@ class RespLargeTransactionsTest {
     @Test
     @Tag("soak")
     void msetAndDelOfManyKeys() throws Exception {
-        Stream<String> pairs = keys().flatMap(key -> Stream.of(key, VALUE));
+        Stream<String> pairs = keys(MAX_KEYS).flatMap(key -> Stream.of(key, VALUE));
         try (Repeater other = new Repeater("a", "INCR unrelated")) {
             assertThat(client.execute(command("MSET", pairs))).isEqualTo("OK");
             assertThat(other.stop()).isPositive();
         }
-        assertThat(client.execute(command("DEL", keys()))).isEqualTo(String.valueOf(KEYS));
+        assertThat(client.execute(command("DEL", keys(MAX_KEYS)))).isEqualTo(String.valueOf(MAX_KEYS));
     }
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void msetOfManyKeysCompletesWhileAnotherClientKeepsWritingOne() throws Exception {
-        Stream<String> pairs = keys().flatMap(key -> Stream.of(key, "atomic"));
-        try (Repeater other = new Repeater("b", "MSET key50000 small other small")) {
+        Stream<String> pairs = keys(KEYS).flatMap(key -> Stream.of(key, "atomic"));
+        try (Repeater other = new Repeater("b", "MSET key" + KEYS / 2 + " small other small")) {
             assertThat(client.execute(command("MSET", pairs))).isEqualTo("OK");
             assertThat(other.stop()).isPositive();
         }
-        assertThat(client.run("MGET key0 key99999")).isEqualTo("[\"atomic\", \"atomic\"]");
+        assertThat(client.run("MGET key0 key" + (KEYS - 1))).isEqualTo("[\"atomic\", \"atomic\"]");
     }
 
     @Test
@@ -84,21 +87,22 @@ class RespLargeTransactionsTest {
     void existsAndDelWorkBeyondTheLimitsOfATransaction() throws Exception {
         String value = "x".repeat(1_000_000);
         int count = TransactionFunction.MAX_READ_BYTES / value.length() + 1;
-        for (String key : keys().limit(count).toList()) {
+        for (String key : keys(count).toList()) {
             assertThat(client.execute("SET", key, value)).isEqualTo("OK");
         }
         try (Repeater other = new Repeater("b", "APPEND key0 x")) {
-            assertThat(client.execute(command("EXISTS", keys().limit(count)))).isEqualTo(String.valueOf(count));
+            assertThat(client.execute(command("EXISTS", keys(count)))).isEqualTo(String.valueOf(count));
             assertThat(other.stop()).isPositive();
         }
-        assertThat(client.execute(command("DEL", keys().limit(count)))).isEqualTo(String.valueOf(count));
+        assertThat(client.execute(command("DEL", keys(count)))).isEqualTo(String.valueOf(count));
     }
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void multiOfManyKeys() throws Exception {
         client.run("MULTI");
-        for (List<String> batch : Lists.partition(keys().toList(), 1000)) {
+        for (List<String> batch : Lists.partition(keys(KEYS).toList(), 1000)) {
             for (String key : batch) {
                 client.send("APPEND", key, VALUE);
             }
@@ -123,6 +127,7 @@ class RespLargeTransactionsTest {
 
     @Test
     @Tag("soak")
+    @Tag("scale")
     void scriptOfManyUndeclaredKeys() throws Exception {
         String each = "local sum = 0 for i = 1, " + KEYS + " do sum = sum + redis.call(%s) end return sum";
         assertThat(client.execute("EVAL", each.formatted("'APPEND', i, ARGV[1]"), "0", VALUE))
@@ -214,8 +219,8 @@ class RespLargeTransactionsTest {
         }
     }
 
-    private static Stream<String> keys() {
-        return IntStream.range(0, KEYS).mapToObj(index -> "key" + index);
+    private static Stream<String> keys(int count) {
+        return IntStream.range(0, count).mapToObj(index -> "key" + index);
     }
 
     private static String[] command(String name, Stream<String> arguments) {

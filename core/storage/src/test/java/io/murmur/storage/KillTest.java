@@ -36,15 +36,9 @@ class KillTest {
 
     @Test
     @Tag("slow")
-    void losesNoAcknowledgedWriteWhenKilled() throws Exception {
-        killRepeatedly(10);
-    }
-
-    @Test
-    @Tag("soak")
     @Tag("scale")
-    void losesNoAcknowledgedWriteInManyKills() throws Exception {
-        killRepeatedly(Scale.of(400));
+    void losesNoAcknowledgedWriteWhenKilled() throws Exception {
+        killRepeatedly(Scale.of(10, 400));
     }
 
     private void killRepeatedly(int kills) throws Exception {

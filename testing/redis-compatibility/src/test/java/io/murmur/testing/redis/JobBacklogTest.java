@@ -35,7 +35,7 @@ import redis.clients.jedis.Jedis;
 class JobBacklogTest {
 
     /** A smaller backlog could be drained before the killed node is ready again. */
-    private static final int JOBS = Math.max(15_000, Scale.of(100_000));
+    private static final int JOBS = Scale.of(15_000, 100_000);
 
     private static final int JOBS_PER_BULK = 250;
     private static final int SOLO_POOL = 0;

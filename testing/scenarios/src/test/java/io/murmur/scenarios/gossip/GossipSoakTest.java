@@ -44,7 +44,7 @@ class GossipSoakTest {
         cluster.secondsUntil(cluster::allSeeEachOtherAlive, TIMEOUT);
         cluster.run(Duration.ofMinutes(1));
         long before = cluster.falseConvictions();
-        cluster.run(Duration.ofMinutes(Scale.of(360)));
+        cluster.run(Duration.ofMinutes(Scale.of(10, 360)));
         return cluster.falseConvictions() - before;
     }
 

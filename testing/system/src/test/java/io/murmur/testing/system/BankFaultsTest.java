@@ -46,11 +46,12 @@ class BankFaultsTest {
     }
 
     @Test
+    @Tag("scale")
     void transfersAreAppliedOnceWhileNodesAreKilledFrozenAndCutOff(@TempDir Path folder) throws Exception {
         try (PeerRelays relays = new PeerRelays(folder);
                 Nodes nodes = Nodes.start("bank-faults", relays)) {
             startWorkers(nodes, false);
-            for (int node = 0; node < Nodes.FOUNDERS; node++) {
+            for (int node : Nodes.faultyNodes()) {
                 relays.duringEachFault(nodes, node, this::awaitProgress);
             }
             stopWorkersAndCheck(nodes);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.lettuce.core.RedisClient;
 import io.murmur.cli.NodeProcesses;
 import io.murmur.fixtures.Processes;
+import io.murmur.fixtures.Scale;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -56,6 +57,11 @@ final class Nodes extends NodeProcesses {
         Nodes nodes = new Nodes(folder, configuration.apply(builder(folder, FOUNDERS)));
         nodes.startEmpty();
         return nodes;
+    }
+
+    /** Returns the founders to inject faults into: a {@linkplain Scale#sample sample}, unless at full scale. */
+    static List<Integer> faultyNodes() {
+        return Scale.sample(IntStream.range(0, FOUNDERS).boxed().toList());
     }
 
     /** Polls a condition, and fails the test if it stays false. */

@@ -32,9 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("soak")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("scale")
 class QueueFaultsTest {
     private static final int WORKERS = 3;
-    private static final int ROUNDS = Integer.getInteger("rounds", Nodes.FOUNDERS);
 
     private final List<Process> workers = new ArrayList<>();
     private final List<Thread> readers = new ArrayList<>();
@@ -56,8 +56,8 @@ class QueueFaultsTest {
             while (workers.size() < WORKERS) {
                 startWorker(nodes);
             }
-            for (int round = 0; round < ROUNDS; round++) {
-                relays.duringEachFault(nodes, round % Nodes.FOUNDERS, this::awaitProgress);
+            for (int node : Nodes.faultyNodes()) {
+                relays.duringEachFault(nodes, node, this::awaitProgress);
                 stopWorker();
                 startWorker(nodes);
             }

@@ -35,15 +35,9 @@ class StrictSerializabilityTest {
 
     @Test
     @Tag("slow")
-    void historyHasNoAnomalyAfterKillAndPause() throws Exception {
-        injectFaultsAndCheck(2, 400);
-    }
-
-    @Test
-    @Tag("soak")
     @Tag("scale")
-    void historyHasNoAnomalyAfterManyKillsAndPauses() throws Exception {
-        injectFaultsAndCheck(Scale.of(60), 1_000);
+    void historyHasNoAnomalyAfterKillAndPause() throws Exception {
+        injectFaultsAndCheck(Scale.of(2, 60), Scale.of(400, 1_000));
     }
 
     /** Waits for {@code commitsPerPhase} commits before, during and after each fault. */

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Migrates to three node processes while the tool, Murmur and the source fail. A full copy would hide a lost or
@@ -48,7 +47,7 @@ class MigrationFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @SampledReleases
     void resumesAfterSigkillAndBrokenLinkAndGoesBack(RedisRelease release) throws Exception {
         try (MigrationRun run = run(source(release).standalone());
                 MixedWorkload workload = new MixedWorkload(run)) {
@@ -184,7 +183,7 @@ class MigrationFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_7_2", "VALKEY_9_1"})
+    @SampledReleases({REDIS_7_2, VALKEY_9_1})
     void followsSentinelFailoversWithTlsAndAclUser(RedisRelease release) throws Exception {
         try (MigrationRun run = run(source(release).secure(ALL_PERMISSIONS).sentinel());
                 MixedWorkload workload = new MixedWorkload(run)) {
@@ -209,7 +208,7 @@ class MigrationFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_7_0", "REDIS_8_8"})
+    @SampledReleases({REDIS_7_0, REDIS_8_8})
     void followsClusterFailoversAndResharding(RedisRelease release) throws Exception {
         RedisDeployment.Builder builder =
                 release == REDIS_8_8 ? source(release).secure(ALL_PERMISSIONS) : source(release);
@@ -241,7 +240,7 @@ class MigrationFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
+    @SampledReleases({REDIS_8_8, VALKEY_9_1})
     void followsAtomicSlotMigration(RedisRelease release) throws Exception {
         try (MigrationRun run = run(source(release).cluster(3, 0));
                 MixedWorkload workload = new MixedWorkload(run)) {
@@ -265,7 +264,7 @@ class MigrationFaultsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_7_2", "VALKEY_9_1"})
+    @SampledReleases({REDIS_7_2, VALKEY_9_1})
     void followsAddedAndRemovedShard(RedisRelease release) throws Exception {
         try (MigrationRun run = run(source(release).cluster(3, 0));
                 MixedWorkload workload = new MixedWorkload(run)) {

@@ -1,6 +1,7 @@
 package io.murmur.testing.redis.migration;
 
 import static io.murmur.fixtures.RedisRelease.REDIS_8_8;
+import static io.murmur.fixtures.RedisRelease.VALKEY_9_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.fixtures.RedisDeployment;
@@ -73,8 +74,7 @@ class MigrationTest {
 
     @Tag("soak")
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
-    @Tag("scale")
+    @SampledReleases({REDIS_8_8, VALKEY_9_1})
     void randomCommandsLeaveBothSidesEqualInLongRun(RedisRelease release) throws IOException {
         RandomCommands.run(release, target, Scale.of(100_000), "commands");
         RandomCommands.run(release, target, Scale.of(30_000), "commands", "large-collections");

@@ -111,7 +111,7 @@ class RedisSourcesTest {
 
     @Tag("soak")
     @ParameterizedTest
-    @EnumSource
+    @SampledReleases
     void offsetIsExactUnderWrites(RedisRelease release) throws Exception {
         try (RedisDeployment redis = RedisDeployment.of(release, folder)
                         .options("--repl-ping-replica-period", "1000")
@@ -185,7 +185,7 @@ class RedisSourcesTest {
 
     @Tag("soak")
     @ParameterizedTest
-    @EnumSource
+    @SampledReleases
     void pauseHoldsBehindSentinel(RedisRelease release) throws Exception {
         try (RedisDeployment redis = RedisDeployment.of(release, folder).sentinel();
                 RedisSource source = new RedisSource(
@@ -230,7 +230,7 @@ class RedisSourcesTest {
 
     @Tag("soak")
     @ParameterizedTest
-    @EnumSource
+    @SampledReleases
     void followsMovingSlotAndFailoverOfSecureCluster(RedisRelease release) throws Exception {
         try (RedisDeployment redis = RedisDeployment.of(release, folder)
                         .secure("~* &* +@all")

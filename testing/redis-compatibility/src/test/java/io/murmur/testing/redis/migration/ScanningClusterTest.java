@@ -1,5 +1,7 @@
 package io.murmur.testing.redis.migration;
 
+import static io.murmur.fixtures.RedisRelease.REDIS_8_8;
+import static io.murmur.fixtures.RedisRelease.VALKEY_9_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cli.NodeProcesses;
@@ -18,7 +20,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.HostAndPort;
 
 /** Follows a Cluster into Murmur without {@code PSYNC}, while slots move and a master changes. */
@@ -28,7 +29,7 @@ class ScanningClusterTest {
     private static final String HOST = "127.0.0.1";
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_8_8", "VALKEY_9_1"})
+    @SampledReleases({REDIS_8_8, VALKEY_9_1})
     void copiesAllAgainOnlyAfterFailover(RedisRelease release, @TempDir Path folder) throws Exception {
         try (LocalCluster murmur = NodeProcesses.builder(folder.resolve("node"), 1)
                         .defaultShards()
