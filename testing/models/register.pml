@@ -113,7 +113,9 @@ inline propose() {
 #endif
   :: else -> phase[B] = FAILED; task[B] = 0; parent[B] = 0
   fi;
-  printf("ballot %d is %e with value %d for task %d, and parent %d\n", B, phase[B], value[B], task[B], parent[B])
+  printf("ballot %d is ", B);
+  printm(phase[B]);
+  printf(" with value %d for task %d, and parent %d\n", value[B], task[B], parent[B])
 }
 
 inline store() {
