@@ -14,6 +14,7 @@ import io.murmur.protocol.Handshake;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ class HandshakeTest {
     @TempDir
     private Path folder = Path.of(".");
 
+    private final SteppedClock clock = new SteppedClock();
     private TestCluster cluster;
     private Node node;
     private int port;
@@ -43,8 +45,9 @@ class HandshakeTest {
 
     @BeforeEach
     void startNode() throws Exception {
-        cluster = TestCluster.started(folder, "a");
-        node = cluster.node("a");
+        cluster = new TestCluster(folder, List.of("a"), Map.of());
+        node = cluster.start("a", clock);
+        cluster.awaitLinks();
         port = cluster.port("a");
     }
 
@@ -251,6 +254,8 @@ class HandshakeTest {
         try (RawConnection silent = new RawConnection(port);
                 RawConnection slow = new RawConnection(port)) {
             slow.send(new byte[] {0, 0});
+            Await.until("both are accepted", () -> node.server().connections() == 2);
+            clock.setSkipped(Duration.ofSeconds(10));
 
             assertThat(silent.isClosedByPeer()).isTrue();
             assertThat(slow.isClosedByPeer()).isTrue();

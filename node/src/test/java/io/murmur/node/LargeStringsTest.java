@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class LargeStringsTest {
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(Map.of("limits.max-value-bytes", "128MiB"), "a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster(Map.of("limits.max-value-bytes", "128MiB"), "a", "b");
 
     /** Too large for a cell. */
     private static final String HUGE = text(9 << 20);

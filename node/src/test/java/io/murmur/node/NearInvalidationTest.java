@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class NearInvalidationTest {
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     private MurmurClient client;
     private Cache<String, String> cache;

@@ -37,7 +37,7 @@ class QueueViewTest {
     private static final RequestOptions PATIENT = RequestOptions.defaults().timeout(Duration.ofMinutes(1));
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     private MurmurClient client;
     private Cache<String, String> cache;

@@ -15,9 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +28,7 @@ class ReplicaConvergenceTest {
 
     private static final RequestOptions QUORUM = RequestOptions.defaults().consistency(ConsistencyLevel.QUORUM);
     private static final int KEYS = 300;
+    private static final int BATCH_SIZE = 10;
 
     @TempDir
     Path folder;
@@ -56,22 +57,20 @@ class ReplicaConvergenceTest {
         return digests(node).values().stream().mapToLong(SlotDigest::entries).sum();
     }
 
+    /** Deletes every fifth key and writes the others, a batch at a time. */
     private static void put(Cache<String, String> cache, String value) {
-        for (int key = 0; key < KEYS; key++) {
-            if (key % 5 == 0) {
-                cache.delete("key-" + key, QUORUM);
-            } else {
-                cache.put("key-" + key, value + key, QUORUM);
-            }
+        for (int first = 0; first < KEYS; first += BATCH_SIZE) {
+            IntStream.range(first, first + BATCH_SIZE)
+                    .mapToObj(key -> key % 5 == 0
+                            ? cache.async().delete("key-" + key, QUORUM)
+                            : cache.async().put("key-" + key, value + key, QUORUM))
+                    .toList()
+                    .forEach(CompletableFuture::join);
         }
     }
 
     private void missWritesAndConverge(Map<String, String> settings) throws IOException, InterruptedException {
-        try (TestCluster cluster = new TestCluster(folder, List.of("a", "b", "c"), settings)) {
-            for (String name : List.of("a", "b", "c")) {
-                cluster.start(name);
-            }
-            cluster.awaitConnected();
+        try (TestCluster cluster = TestCluster.started(folder, settings, "a", "b", "c")) {
             try (MurmurClient client = cluster.client()) {
                 put(TestCluster.strings(client), "old");
                 cluster.stop("c");
@@ -120,11 +119,7 @@ class ReplicaConvergenceTest {
     @Test
     void corruptSsTableIsQuarantinedAndRebuilt() throws Exception {
         try (TestCluster cluster =
-                new TestCluster(folder, List.of("a", "b", "c"), Map.of("storage.memtable-bytes", "256KiB"))) {
-            for (String name : List.of("a", "b", "c")) {
-                cluster.start(name);
-            }
-            cluster.awaitConnected();
+                TestCluster.started(folder, Map.of("storage.memtable-bytes", "256KiB"), "a", "b", "c")) {
             try (MurmurClient client = cluster.client()) {
                 put(TestCluster.strings(client), "a".repeat(5_000));
             }

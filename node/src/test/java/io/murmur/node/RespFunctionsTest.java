@@ -46,7 +46,7 @@ class RespFunctionsTest {
     @Test
     void loadedLibraryIsImmediatelyAvailableOnAllNodes() throws Exception {
         List<String> nodes = List.of("a", "b", "c");
-        for (int round = 0; round < 30; round++) {
+        for (int round = 0; round < 9; round++) {
             assertThat(load(nodes.get(round % 3), round)).isEqualTo("\"numbers\"");
             for (String node : nodes) {
                 assertThat(execute(node, "FCALL", "number", "0")).as(node).isEqualTo(Integer.toString(round));

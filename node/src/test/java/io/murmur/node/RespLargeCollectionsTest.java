@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -49,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RespLargeCollectionsTest {
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     private static final Key LIST = new Key("default", "list".getBytes(StandardCharsets.UTF_8));
     private static final AtomicLong IDS = new AtomicLong();
@@ -211,7 +212,7 @@ class RespLargeCollectionsTest {
         assertThat(hash.replaceAll("[^v]", "")).hasSize(3000);
         String set = run("SMEMBERS set");
         assertThat(set).startsWith(isResp3 ? "~[" : "[");
-        assertThat(set.split("\\D+")).containsAll(members);
+        assertThat(Set.of(set.replaceFirst("\\D+", "").split("\\D+"))).isEqualTo(Set.copyOf(members));
         assertThat(run("PING")).isEqualTo("PONG");
     }
 

@@ -118,9 +118,7 @@ class RespLargeTransactionsTest {
     @Test
     void multiOfManyCommandsWithoutKeys() throws Exception {
         client.run("MULTI");
-        for (int index = 0; index < 20_000; index++) {
-            client.run("PING");
-        }
+        client.pipeline(Collections.nCopies(20_000, List.of("PING")));
         assertThat(client.run("EXEC"))
                 .isEqualTo(Collections.nCopies(20_000, "PONG").toString());
     }

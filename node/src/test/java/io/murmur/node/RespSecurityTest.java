@@ -52,9 +52,8 @@ class RespSecurityTest {
         Map<String, String> settings = new HashMap<>(files.settings());
         settings.put("resp.cache-by-prefix", "true");
         cluster = new TestCluster(folder, List.of("a"), settings);
-        cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
         cluster.start("a", files.certificate("a"));
-        cluster.awaitConnected();
+        cluster.awaitLinks();
         client = client();
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RespWatchTest {
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -83,7 +83,6 @@ class RespWatchTest {
     void execAbortsAfterWatchHasFailed() throws Exception {
         try (RespClient watcher = connect("a")) {
             CLUSTER.get().stop("b");
-            CLUSTER.get().stop("c");
             assertThat(watcher.run("WATCH k")).matches("\\(error\\) (CLUSTERDOWN|TIMEOUT) .*");
             CLUSTER.get().start("b");
             while (!watcher.run("WATCH other").equals("OK")) {

@@ -5,8 +5,10 @@ import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -17,16 +19,16 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Shares one {@link TestCluster} among the tests of a class. Register it in a static field with
  * {@code @RegisterExtension}.
  *
- * <p>Tests do not depend on their order: each one finds the configured caches empty and no other caches. The cluster is
- * replaced after a test that fails, stops or adds a node, changes the settings of a configured cache, or is annotated
- * with {@link OwnCluster}.
+ * <p>Tests do not depend on their order: each one finds the configured caches empty, and no other caches except those
+ * of {@link #newCache}. The cluster is replaced after a test that fails, stops or adds a node, changes the settings of
+ * a configured cache, or is annotated with {@link OwnCluster}.
  */
 public final class SharedCluster implements BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
     private final Map<String, String> settings;
     private final String[] names;
+    private final Set<String> uniqueCaches = new HashSet<>();
     private @Nullable Running running;
-    private int caches;
 
     /** A started cluster, with the nodes and the cache settings that it had at its start. */
     private record Running(TestCluster cluster, Path folder, List<Node> nodes, List<?> caches) {
@@ -64,7 +66,8 @@ public final class SharedCluster implements BeforeEachCallback, AfterEachCallbac
 
     /** Creates a cache with a name that no earlier test has used, and returns the name. */
     public String newCache() throws IOException, InterruptedException {
-        String name = "cache-" + ++caches;
+        String name = "cache-" + (uniqueCaches.size() + 1);
+        uniqueCaches.add(name);
         get().node(names[0]).cacheAdmin().create(name, List.of()).join();
         return name;
     }
@@ -97,11 +100,11 @@ public final class SharedCluster implements BeforeEachCallback, AfterEachCallbac
         return context.getRequiredTestMethod().isAnnotationPresent(OwnCluster.class);
     }
 
-    private static void emptyCaches(Node node) {
+    private void emptyCaches(Node node) {
         for (String cache : List.copyOf(node.caches().names())) {
             if (node.caches().isConfigured(cache)) {
                 node.cacheAdmin().clear(cache).join();
-            } else {
+            } else if (!uniqueCaches.contains(cache)) {
                 node.cacheAdmin().drop(cache).join();
             }
         }

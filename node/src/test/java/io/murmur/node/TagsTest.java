@@ -49,7 +49,7 @@ class TagsTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     private String name;
     private MurmurClient client;

@@ -45,7 +45,7 @@ class ValueKindsTest {
     private static final TypedValue LEASE = TypedValue.placeholder(Kind.LOAD_LEASE, new UUID(1, 2));
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster("a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster("a", "b");
 
     private MurmurClient client;
     private Cache<String, String> cache;

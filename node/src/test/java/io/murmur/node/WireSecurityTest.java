@@ -75,6 +75,7 @@ public class WireSecurityTest {
 
     private static SecurityFiles files;
 
+    private final SteppedClock clock = new SteppedClock();
     private TestCluster cluster;
     private MurmurClient other;
     private LogLines log;
@@ -94,8 +95,8 @@ public class WireSecurityTest {
         log = new LogLines("io.murmur");
         cluster = new TestCluster(data, List.of("a"), files.settings());
         cluster.configureClients(builder -> builder.tls(files.file("ca.pem")).credentials("alice", "alicealice"));
-        cluster.start("a", files.certificate("a"));
-        cluster.awaitConnected();
+        cluster.start("a", clock, files.certificate("a"));
+        cluster.awaitLinks();
         other = cluster.client();
     }
 
@@ -268,6 +269,10 @@ public class WireSecurityTest {
         try (RawConnection silent = new RawConnection(cluster.port("a"));
                 RawConnection halfway = new RawConnection(cluster.port("a"))) {
             halfway.send(new byte[] {22, 3, 1, 1, 0, 1});
+            Await.until(
+                    "both are accepted besides the other client",
+                    () -> cluster.node("a").server().connections() == 3);
+            clock.setSkipped(Duration.ofSeconds(10));
 
             assertThat(silent.isClosedByPeer()).isTrue();
             halfway.awaitClosed();

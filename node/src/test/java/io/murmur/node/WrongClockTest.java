@@ -139,23 +139,4 @@ class WrongClockTest {
             return client.run(command);
         }
     }
-
-    private static final class SteppedClock implements Clock {
-
-        private volatile long errorMillis;
-
-        void setError(Duration error) {
-            errorMillis = error.toMillis();
-        }
-
-        @Override
-        public long monotonicNanos() {
-            return System.nanoTime();
-        }
-
-        @Override
-        public long wallMillis() {
-            return System.currentTimeMillis() + errorMillis;
-        }
-    }
 }

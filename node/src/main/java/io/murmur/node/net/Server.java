@@ -237,6 +237,10 @@ public final class Server implements PeerLinks.InboundConnections {
         return acceptLimit.isFull();
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     void opened(ServerConnection connection) {
         connections.add(connection);
     }

@@ -97,7 +97,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         channel = ctx.channel();
-        sinceNanos = System.nanoTime();
+        sinceNanos = server.clock().monotonicNanos();
         outbox = server.outbox(ctx.channel());
         handshakeTimeout =
                 ctx.executor().scheduleWithFixedDelay(() -> checkHandshakeTimeout(ctx), 1, 1, TimeUnit.SECONDS);
@@ -110,7 +110,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
      */
     private void checkHandshakeTimeout(ChannelHandlerContext ctx) {
         long seconds = server.isFull() ? 1 : HANDSHAKE_TIMEOUT_SECONDS;
-        if (System.nanoTime() - sinceNanos >= TimeUnit.SECONDS.toNanos(seconds)) {
+        if (ageNanos() >= TimeUnit.SECONDS.toNanos(seconds)) {
             server.logRejection(Addresses.host(ctx.channel()), "no handshake received within " + seconds + " s");
             ctx.close();
         }
@@ -159,6 +159,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         if (node != null) {
             server.closed(node, this);
         }
+    }
+
+    private long ageNanos() {
+        return server.clock().monotonicNanos() - sinceNanos;
     }
 
     private void cancelHandshakeTimeout() {
@@ -476,7 +480,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 kind,
                 name,
                 currentChannel == null ? "" : String.valueOf(currentChannel.remoteAddress()),
-                currentChannel == null ? 0 : (System.nanoTime() - sinceNanos) / 1_000_000,
+                currentChannel == null ? 0 : ageNanos() / 1_000_000,
                 calls == null ? 0 : calls.inFlight(),
                 out == null ? 0 : out.waitingBytes(),
                 currentChannel == null || currentChannel.isWritable());
