@@ -17,6 +17,9 @@ public sealed interface Cell {
     /** The expiry time of a cell that does not expire. */
     long NEVER = Long.MAX_VALUE;
 
+    /** The latest time that still counts as an expiry. Redis clients set and read it as {@link Long#MAX_VALUE}. */
+    long LATEST_EXPIRY = NEVER - 1;
+
     Version version();
 
     /**

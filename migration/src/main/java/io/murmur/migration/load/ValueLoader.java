@@ -121,7 +121,9 @@ final class ValueLoader implements AutoCloseable {
     }
 
     private static long inClusterTime(long unixMillis, long leadMillis) {
-        return unixMillis == Cell.NEVER ? Cell.NEVER : Math.min(unixMillis, Cell.NEVER - 1 - leadMillis) + leadMillis;
+        return unixMillis == Cell.NEVER
+                ? Cell.NEVER
+                : Math.min(unixMillis, Cell.LATEST_EXPIRY - leadMillis) + leadMillis;
     }
 
     /** Adds the pages of a large string to an upload, and returns its root. */

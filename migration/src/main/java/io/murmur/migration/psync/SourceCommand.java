@@ -2,6 +2,7 @@ package io.murmur.migration.psync;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.primitives.Longs;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.model.Slots;
@@ -101,8 +102,16 @@ record SourceCommand(int database, String name, byte[][] arguments) {
             // Redis 8.8 replaces an approximate MINID with the first remaining entry, although ACKED leaves gaps.
             case "xadd", "xtrim" -> indexOf("acked", 2) >= 0 && indexOf("minid", 2) >= 0;
             case "restore" -> payload() == null;
+            case "hpexpireat" -> isLateFieldExpiry(2);
+            case "hsetex" -> isLateFieldExpiry(indexOf("pxat", 2) + 1);
             default -> false;
         };
+    }
+
+    /** Returns whether an argument is an expiry time that Valkey accepts for a field, but Redis and Murmur reject. */
+    private boolean isLateFieldExpiry(int index) {
+        Long millis = Longs.tryParse(word(index));
+        return millis != null && millis > RedisValue.Field.MAX_EXPIRY_OF_REDIS;
     }
 
     /** Returns the value of a {@code RESTORE}, or null if Murmur cannot store it. */

@@ -336,7 +336,11 @@ public final class RedisDataset implements Dataset {
             try {
                 RedisValue value = DumpPayload.readTrusted(payload);
                 return new RedisKeyState(
-                        key, value, expiresAtMillis == NO_EXPIRY ? RedisValue.Field.NEVER : expiresAtMillis);
+                        key,
+                        value,
+                        expiresAtMillis == NO_EXPIRY
+                                ? RedisValue.Field.NEVER
+                                : RedisValue.Field.expiryAt(expiresAtMillis));
             } catch (DumpException e) {
                 throw MigrationException.forKey(key, String.valueOf(e.getMessage()));
             }

@@ -122,7 +122,7 @@ public final class RdbFile {
                 case FREQUENCY -> in.readByte();
                 case BLESSED -> {}
                 case DATABASE -> database = in.readLength();
-                case EXPIRES_AT_MILLIS -> expiresAtMillis = in.readNumber(Long.BYTES);
+                case EXPIRES_AT_MILLIS -> expiresAtMillis = RedisValue.Field.expiryAt(in.readNumber(Long.BYTES));
                 case EXPIRES_AT_SECOND -> expiresAtMillis = in.readNumber(Integer.BYTES) * 1000;
                 case FUNCTIONS -> handler.library(in.readString());
                 case MODULE_FIELD -> skipper.module();

@@ -6,6 +6,7 @@ import io.murmur.datatypes.stream.PendingEntry;
 import io.murmur.datatypes.stream.StreamEntry;
 import io.murmur.datatypes.stream.StreamHistory;
 import io.murmur.datatypes.stream.StreamId;
+import io.murmur.model.Cell;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -85,5 +86,13 @@ public sealed interface RedisValue {
 
         /** The expiry time that means no expiry. */
         public static final long NEVER = Long.MAX_VALUE;
+
+        /** The latest expiry time that Redis accepts for a field. Valkey has no limit. */
+        public static final long MAX_EXPIRY_OF_REDIS = (1L << 48) - 1;
+
+        /** Converts an expiry time that a server has stored, so that its largest one does not become {@link #NEVER}. */
+        public static long expiryAt(long unixMillis) {
+            return Math.min(unixMillis, Cell.LATEST_EXPIRY);
+        }
     }
 }

@@ -286,6 +286,6 @@ final class ValueReader {
 
     private static long time(long millis) throws DumpException {
         check(millis >= 0);
-        return millis;
+        return Field.expiryAt(millis);
     }
 }

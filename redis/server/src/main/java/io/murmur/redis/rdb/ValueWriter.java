@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ValueWriter {
 
-    /** The latest expiry time of a hash field that Redis loads, which stores it in 48 bits. */
-    private static final long MAX_FIELD_EXPIRY_OF_REDIS = (1L << 48) - 1;
-
     private final RdbWriter out;
     private final RdbDialect dialect;
     private final byte @Nullable [] key;
@@ -116,7 +113,7 @@ public final class ValueWriter {
         } else {
             checkSupported(dialect.hasFieldExpiry(), "a hash whose fields expire");
             checkSupported(
-                    dialect != RdbDialect.REDIS_7_4 || times.getMax() <= MAX_FIELD_EXPIRY_OF_REDIS,
+                    dialect != RdbDialect.REDIS_7_4 || times.getMax() <= Field.MAX_EXPIRY_OF_REDIS,
                     "a hash with a field that expires after the year 10889");
             out.require(RdbDialect.REDIS_7_4);
             writeType(RdbType.EXPIRING_HASH);

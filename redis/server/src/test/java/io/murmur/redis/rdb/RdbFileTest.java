@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.Cell;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -142,6 +143,14 @@ final class RdbFileTest {
         List<String> rejected = new ArrayList<>();
         assertThat(read(file.getBytes(ISO_8859_1), rejected)).containsOnlyKeys("0 k Text");
         assertThat(rejected).containsExactly("a value with metadata of a module");
+    }
+
+    @Test
+    void keyWithTheLargestExpiryTimeStillExpires() throws Exception {
+        String expiry = "\374" + "\377".repeat(7) + "\177";
+        String file = "REDIS0014" + expiry + "\0\1k\1v\377" + "\0".repeat(Long.BYTES);
+
+        assertThat(read(file.getBytes(ISO_8859_1), new ArrayList<>())).containsEntry("0 k Text", Cell.LATEST_EXPIRY);
     }
 
     @Test

@@ -35,7 +35,7 @@ sealed interface Expiry {
      * @param leadMillis how far the cluster's clock is ahead of Unix time
      */
     static Expiry atUnixTime(long millis, long leadMillis) {
-        return new At(Math.min(millis, Cell.NEVER - 1 - leadMillis) + leadMillis);
+        return new At(Math.min(millis, Cell.LATEST_EXPIRY - leadMillis) + leadMillis);
     }
 
     /** Expires at a fixed time, or never if the time is {@link Cell#NEVER}. */

@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.rdb.RedisValue;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 
@@ -19,9 +20,6 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
     static final ExpiryOption PX = new ExpiryOption("PX", false, false);
     static final ExpiryOption EXAT = new ExpiryOption("EXAT", true, true);
     static final ExpiryOption PXAT = new ExpiryOption("PXAT", false, true);
-
-    /** Redis' upper bound for the expiry time of a field or member, in milliseconds since the Unix epoch. */
-    private static final long ELEMENT_EXPIRY_LIMIT = 1L << 48;
 
     /**
      * Parses the expiry of a write such as SET.
@@ -53,7 +51,7 @@ record ExpiryOption(String name, boolean seconds, boolean absolute) {
     long parseForElement(CommandRequest request, int index, Keyspace keyspace) {
         check(request.integer(index) >= 0, "ERR invalid expire time, must be >= 0");
         long millis = parseForExpire(request, index, keyspace).expiresAtMillis(null, keyspace.wallMillis());
-        if (millis >= ELEMENT_EXPIRY_LIMIT) {
+        if (millis > RedisValue.Field.MAX_EXPIRY_OF_REDIS) {
             throw invalid(request);
         }
         return millis;

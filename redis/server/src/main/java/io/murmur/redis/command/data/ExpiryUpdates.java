@@ -84,7 +84,8 @@ final class ExpiryUpdates {
                 return Reply.number(-1);
             }
             long left = Math.max(0, expiresAtMillis - keyspace.wallMillis());
-            long unixMillis = expiresAtMillis - keyspace.leadMillis();
+            long unixMillis =
+                    expiresAtMillis == Cell.LATEST_EXPIRY ? Long.MAX_VALUE : expiresAtMillis - keyspace.leadMillis();
             return Reply.number(
                     switch (this) {
                         case SECONDS_LEFT -> (left + 500) / 1000;

@@ -102,6 +102,16 @@ final class ExpiryCommandsTest {
     }
 
     @Test
+    void returnsTheLargestExpiryTimeUnchanged() {
+        transcript.check("""
+                > SET a v PXAT 9223372036854775807
+                OK
+                > PEXPIRETIME a
+                9223372036854775807
+                """);
+    }
+
+    @Test
     void rejectsInvalidArguments() {
         transcript.check("""
                 > SET a v

@@ -80,6 +80,25 @@ class MigrationTest {
         RandomCommands.run(release, target, Scale.of(30_000), "commands", "large-collections");
     }
 
+    /** Redis and Murmur reject these times for a field, so the migration must copy the hashes. */
+    @Test
+    @Tag("soak")
+    void keepsTheLargestExpiryTimesOfValkey() throws IOException {
+        try (MigrationRun run = new MigrationRun(MigrationRun.source(VALKEY_9_1).standalone(), target);
+                RespClient source = run.source().client(run.source().master())) {
+            String largest = Long.toString(Long.MAX_VALUE);
+            source.call("SET", "string", "v", "PXAT", largest);
+            source.call("HSET", "old", "f", "v");
+            run.follow();
+            source.call("HPEXPIREAT", "old", largest, "FIELDS", "1", "f");
+            source.call("HSETEX", "new", "PXAT", largest, "FIELDS", "1", "f", "v");
+
+            assertThat(run.verify(0)).contains("no differences");
+            assertThat(run.assertEqual()).isEqualTo(3);
+            assertThat(run.migration().output()).doesNotContain("cannot replay");
+        }
+    }
+
     @Test
     @Tag("soak")
     void workingApplicationsLoseNoJobOrSession() throws Exception {
