@@ -365,8 +365,10 @@ class RoutingTest {
 
     @Test
     void drainsAndDisconnectsNodeThatLeftRing() {
-        try (DefaultMurmurClient client =
-                new DefaultClientBuilder().seed(n1.address()).build()) {
+        try (DefaultMurmurClient client = new DefaultClientBuilder()
+                .minAttemptTimeout(FakeCluster.TIMEOUT)
+                .seed(n1.address())
+                .build()) {
             FakeCluster.await(() -> client.connectedNodeCount() == 3);
             Cache<String, String> cache = FakeCluster.texts(client);
             cluster.assignOwners(1, n3);

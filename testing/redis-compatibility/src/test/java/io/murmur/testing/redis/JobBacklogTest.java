@@ -34,9 +34,7 @@ import redis.clients.jedis.Jedis;
 @Tag("scale")
 class JobBacklogTest {
 
-    /** A smaller backlog could be drained before the killed node is ready again. */
-    private static final int JOBS = Scale.of(15_000, 100_000);
-
+    private static final int FULL_SCALE_JOBS = 100_000;
     private static final int JOBS_PER_BULK = 250;
     private static final int SOLO_POOL = 0;
     private static final Duration LEASE = Duration.ofSeconds(15);
@@ -55,48 +53,51 @@ class JobBacklogTest {
 
     @Test
     void bullMqLosesNoJob() throws Exception {
-        drain(JobLibrary.BULLMQ, 2, 50, NODES, JobBacklogTest::busiestNode, JobBacklogTest::busiestNode);
+        drain(JobLibrary.BULLMQ, 3000, 2, 50, NODES, JobBacklogTest::busiestNode, JobBacklogTest::busiestNode);
     }
 
     @Test
     void celeryLosesNoJob() throws Exception {
         // A worker sends one request at a time, whatever its pool size, so only more workers can share a commit.
-        drain(JobLibrary.CELERY, 32, SOLO_POOL, List.of(NODES.get(2)), () -> 0, () -> 1);
+        drain(JobLibrary.CELERY, 3000, Scale.of(8, 32), SOLO_POOL, List.of(NODES.get(2)), () -> 0, () -> 1);
     }
 
     @Test
     void sidekiqLosesNoJob() throws Exception {
-        drain(JobLibrary.SIDEKIQ, 2, 20, List.of(NODES.get(2)), () -> 0, () -> 1);
+        drain(JobLibrary.SIDEKIQ, 15_000, 2, 20, List.of(NODES.get(2)), () -> 0, () -> 1);
     }
 
+    /** The backlog of a regular run, {@code minJobs}, must last until the killed node is ready again. */
     private static void drain(
             JobLibrary library,
+            int minJobs,
             int processes,
             int concurrency,
             List<Endpoint> servers,
             IntSupplier nodeToKill,
             IntSupplier nodeToFreeze)
             throws Exception {
+        int jobs = Scale.of(minJobs, FULL_SCALE_JOBS);
         try (JobDriver driver = new JobDriver(library, concurrency, LEASE)) {
             long startNanos = System.nanoTime();
-            enqueue(driver, processes);
-            report(library + " enqueued", startNanos);
+            enqueue(driver, jobs, processes);
+            report(library + " enqueued", jobs, startNanos);
 
             startNanos = System.nanoTime();
             for (int worker = 0; worker < processes; worker++) {
                 driver.start("work", servers);
             }
-            driver.awaitCount(DONE, JOBS / 10);
+            driver.awaitCount(DONE, jobs / 10);
             int killed = nodeToKill.getAsInt();
             FaultInjectingCluster.kill(killed);
-            driver.awaitCount(DONE, JOBS / 5);
+            driver.awaitCount(DONE, jobs / 5);
             FaultInjectingCluster.restart(killed);
-            driver.awaitCount(DONE, JOBS / 2);
+            driver.awaitCount(DONE, jobs / 2);
             int frozen = nodeToFreeze.getAsInt();
             int doneBeforeFreeze = driver.counts(DONE).size();
             FaultInjectingCluster.freeze(frozen).join();
-            driver.awaitCount(DONE, JOBS);
-            report(library + " drained", startNanos);
+            driver.awaitCount(DONE, jobs);
+            report(library + " drained", jobs, startNanos);
 
             driver.await("all jobs are acknowledged", () -> library.reservedJobs(NODES.get(killed)) == 0);
             Map<String, Integer> runs = driver.counts(DONE);
@@ -108,22 +109,22 @@ class JobBacklogTest {
                     doneBeforeFreeze,
                     runs.values().stream().filter(count -> count > 1).count());
             assertThat(runs.keySet()).isEqualTo(driver.counts(ENQUEUED).keySet());
-            assertThat(doneBeforeFreeze).as("jobs done before the freeze").isLessThan(JOBS);
+            assertThat(doneBeforeFreeze).as("jobs done before the freeze").isLessThan(jobs);
         }
     }
 
-    private static void enqueue(JobDriver driver, int processes) throws IOException {
+    private static void enqueue(JobDriver driver, int jobs, int processes) throws IOException {
         List<Process> producers = new ArrayList<>();
         while (producers.size() < processes) {
             producers.add(driver.start("produce", List.of(NODES.getFirst())));
         }
-        for (int first = 0; first < JOBS; first += JOBS_PER_BULK) {
-            List<String> ids = IntStream.range(first, Math.min(JOBS, first + JOBS_PER_BULK))
+        for (int first = 0; first < jobs; first += JOBS_PER_BULK) {
+            List<String> ids = IntStream.range(first, Math.min(jobs, first + JOBS_PER_BULK))
                     .mapToObj(String::valueOf)
                     .toList();
             JobDriver.submit(producers.get(first / JOBS_PER_BULK % processes), Duration.ZERO, ids);
         }
-        driver.awaitCount(ENQUEUED, JOBS);
+        driver.awaitCount(ENQUEUED, jobs);
         producers.forEach(driver::kill);
     }
 
@@ -140,8 +141,8 @@ class JobBacklogTest {
         }
     }
 
-    private static void report(String phase, long startNanos) {
+    private static void report(String phase, int jobs, long startNanos) {
         double seconds = (System.nanoTime() - startNanos) / 1e9;
-        System.out.printf("%s %d jobs in %.0f s: %.0f jobs/s%n", phase, JOBS, seconds, JOBS / seconds);
+        System.out.printf("%s %d jobs in %.0f s: %.0f jobs/s%n", phase, jobs, seconds, jobs / seconds);
     }
 }

@@ -152,10 +152,11 @@ class RollingRestartTest {
     }
 
     private static void awaitMore(List<Counter> counters) {
-        for (Counter counter : counters) {
-            int target = counter.acknowledged.get() + INCREMENTS_PER_PHASE;
-            Await.until(counter.key + " makes progress", WAIT_TIMEOUT, () -> counter.acknowledged.get() >= target);
-        }
+        counters.stream()
+                .collect(Collectors.toMap(
+                        counter -> counter, counter -> counter.acknowledged.get() + INCREMENTS_PER_PHASE))
+                .forEach((counter, target) -> Await.until(
+                        counter.key + " makes progress", WAIT_TIMEOUT, () -> counter.acknowledged.get() >= target));
     }
 
     private static RedisClientAdapter jedis(int port) {

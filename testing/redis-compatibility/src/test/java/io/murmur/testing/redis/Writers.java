@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** Concurrent clients that continuously write new keys, and record acknowledged writes and errors. */
 final class Writers implements AutoCloseable {
@@ -63,11 +64,12 @@ final class Writers implements AutoCloseable {
 
     /** Waits until each writer has completed another {@link #WRITES_PER_PHASE} writes. */
     void awaitMore() {
-        for (int writer = 0; writer < WRITERS; writer++) {
-            int number = writer;
-            int target = written.get(writer) + WRITES_PER_PHASE;
-            Await.until("writer " + number + " makes progress", WAIT_TIMEOUT, () -> written.get(number) >= target);
-        }
+        int[] before = IntStream.range(0, WRITERS).map(written::get).toArray();
+        IntStream.range(0, WRITERS)
+                .forEach(writer -> Await.until(
+                        "writer " + writer + " makes progress",
+                        WAIT_TIMEOUT,
+                        () -> written.get(writer) >= before[writer] + WRITES_PER_PHASE));
     }
 
     /** Stops the writers, waits for in-flight writes and returns all acknowledged entries. */

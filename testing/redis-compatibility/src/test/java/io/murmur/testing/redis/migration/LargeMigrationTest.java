@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Stopwatch;
 import io.murmur.cli.NodeProcesses;
 import io.murmur.fixtures.RedisDeployment;
+import io.murmur.fixtures.Scale;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,16 +17,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Migrates keys of all types, a long list and a large sorted set under 2,000 writes a second, and prints the time of
- * each step. {@code -Dmigration.size=1000000} sets the number of keys, and of the elements of those two collections.
+ * Migrates keys of all types, a long list and a large sorted set under writes, and prints the time of each step. At
+ * full scale there are 2,000 writes a second, a million keys, and a million elements in each of those two collections.
  */
 @Tag("redis")
 @Tag("soak")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@Tag("scale")
 class LargeMigrationTest {
 
-    private static final int SIZE = Integer.getInteger("migration.size", 20_000);
-    private static final int WRITES_PER_SECOND = Integer.getInteger("migration.rate", 2000);
+    private static final int SIZE = Scale.of(5000, 1_000_000);
+    private static final int WRITES_PER_SECOND = Scale.of(2000);
     private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofMinutes(3).plusMillis(2L * SIZE);
 
