@@ -94,7 +94,7 @@ class MigrationTest {
             source.call("HSETEX", "new", "PXAT", largest, "FIELDS", "1", "f", "v");
 
             assertThat(run.verify(0)).contains("no differences");
-            assertThat(run.assertEqual()).isEqualTo(3);
+            assertThat(run.assertEqual(RandomCommands.CHECKPOINT)).isEqualTo(3);
             assertThat(run.migration().output()).doesNotContain("cannot replay");
         }
     }

@@ -25,7 +25,7 @@ final class RandomCommands {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int LANES = 12;
     private static final int STEPS_PER_ROUND = 250;
-    private static final String CHECKPOINT = "murmur:migration";
+    static final String CHECKPOINT = "murmur:migration";
 
     private RandomCommands() {}
 
