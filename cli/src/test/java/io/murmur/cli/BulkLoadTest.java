@@ -130,9 +130,9 @@ class BulkLoadTest {
 
     @Test
     void keepsExpiryTimeBeyondTheLongestTtl() throws Exception {
-        load(client, List.of(state("key", text("v"), Cell.NEVER - 1)));
+        load(client, List.of(state("key", text("v"), Cell.LATEST_EXPIRY)));
 
-        assertThat(redis.run("PEXPIRETIME key")).isEqualTo(String.valueOf(Cell.NEVER - 1));
+        assertThat(redis.run("PEXPIRETIME key")).isEqualTo(String.valueOf(Long.MAX_VALUE));
     }
 
     @Test

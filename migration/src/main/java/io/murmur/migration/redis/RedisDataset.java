@@ -428,7 +428,8 @@ public final class RedisDataset implements Dataset {
         long expiry = state.expiresAtMillis() == RedisValue.Field.NEVER ? 0 : Math.max(1, state.expiresAtMillis());
         try {
             byte[] payload = DumpPayload.write(value, dialect);
-            return command("RESTORE", state.key().name(), expiry, payload, "REPLACE", "ABSTTL");
+            return command(
+                    "RESTORE", state.key().name(), RedisValue.Field.unixMillisOf(expiry), payload, "REPLACE", "ABSTTL");
         } catch (DumpException e) {
             throw MigrationException.forKey(state.key(), String.valueOf(e.getMessage()));
         }

@@ -78,7 +78,7 @@ final class StepwiseRestore {
         unsent.add(
                 state.expiresAtMillis() == RedisValue.Field.NEVER
                         ? command("PERSIST", name)
-                        : command("PEXPIREAT", name, state.expiresAtMillis()));
+                        : command("PEXPIREAT", name, RedisValue.Field.unixMillisOf(state.expiresAtMillis())));
         unsent.add(command("EXEC"));
         if (RedisDataset.outcome(connection.pipeline(unsent)) instanceof ErrorReplyException error) {
             // All fields may have expired, or the server may have evicted the temporary key. A retry can succeed.
@@ -90,7 +90,13 @@ final class StepwiseRestore {
         addAll("HSET", hash.fields(), field -> List.of(field.name(), field.value()));
         for (RedisValue.Field field : hash.fields()) {
             if (field.expiresAtMillis() != RedisValue.Field.NEVER) {
-                add("HPEXPIREAT", temporary, field.expiresAtMillis(), "FIELDS", 1, field.name());
+                add(
+                        "HPEXPIREAT",
+                        temporary,
+                        RedisValue.Field.unixMillisOf(field.expiresAtMillis()),
+                        "FIELDS",
+                        1,
+                        field.name());
             }
         }
     }

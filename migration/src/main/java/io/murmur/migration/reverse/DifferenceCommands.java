@@ -25,6 +25,7 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.datatypes.tree.TreeDifference.Splice;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.redis.rdb.RedisValue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -95,7 +96,7 @@ final class DifferenceCommands {
         changes.written().forEach((name, field) -> {
             add("HSET", name.bytes(), field.value());
             if (field.expiresAtMillis() != Cell.NEVER) {
-                add("HPEXPIREAT", field.expiresAtMillis(), "FIELDS", 1, name.bytes());
+                add("HPEXPIREAT", RedisValue.Field.unixMillisOf(field.expiresAtMillis()), "FIELDS", 1, name.bytes());
             }
         });
         remove("HDEL", changes.removed());

@@ -18,6 +18,7 @@ import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.redis.RedisDataset;
 import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
+import io.murmur.redis.rdb.RedisValue;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,9 @@ final class RedisUpdater {
         byte[] name = state.key().name();
         long expiresAtMillis = state.keyExpiresAtMillis();
         commands.add(
-                expiresAtMillis == Cell.NEVER ? command("PERSIST", name) : command("PEXPIREAT", name, expiresAtMillis));
+                expiresAtMillis == Cell.NEVER
+                        ? command("PERSIST", name)
+                        : command("PEXPIREAT", name, RedisValue.Field.unixMillisOf(expiresAtMillis)));
         return masters.tryChange(state.key(), commands);
     }
 

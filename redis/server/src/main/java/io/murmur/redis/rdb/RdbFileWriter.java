@@ -70,7 +70,7 @@ public final class RdbFileWriter {
         }
         if (expiresAtMillis != RedisValue.Field.NEVER) {
             out.writeByte(RdbFile.EXPIRES_AT_MILLIS);
-            out.writeNumber(expiresAtMillis, Long.BYTES);
+            out.writeNumber(RedisValue.Field.unixMillisOf(expiresAtMillis), Long.BYTES);
         }
         return new ValueWriter(out, dialect, key);
     }

@@ -94,5 +94,10 @@ public sealed interface RedisValue {
         public static long expiryAt(long unixMillis) {
             return Math.min(unixMillis, Cell.LATEST_EXPIRY);
         }
+
+        /** Converts an expiry time for a server. This is the inverse of {@link #expiryAt}. */
+        public static long unixMillisOf(long expiresAtMillis) {
+            return expiresAtMillis == Cell.LATEST_EXPIRY ? Long.MAX_VALUE : expiresAtMillis;
+        }
     }
 }

@@ -134,7 +134,9 @@ public final class ValueWriter {
         for (Field field : fields) {
             out.writeString(field.name());
             out.writeString(field.value());
-            out.writeNumber(field.expiresAtMillis() == Field.NEVER ? -1 : field.expiresAtMillis(), Long.BYTES);
+            out.writeNumber(
+                    field.expiresAtMillis() == Field.NEVER ? -1 : Field.unixMillisOf(field.expiresAtMillis()),
+                    Long.BYTES);
         }
     }
 

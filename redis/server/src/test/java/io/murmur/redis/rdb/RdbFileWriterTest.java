@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.model.Cell;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -45,6 +46,11 @@ final class RdbFileWriterTest {
         assertThatThrownBy(() -> write(RdbDialect.REDIS_7_4, hashUntil(1L << 48)))
                 .isInstanceOf(DumpException.class)
                 .hasMessageContaining("after the year");
+    }
+
+    @Test
+    void writesTheLatestExpiryAsTheLargestTime() throws IOException {
+        assertThat(write(RdbDialect.VALKEY_9, hashUntil(Cell.LATEST_EXPIRY))).contains("\377".repeat(7) + "\177");
     }
 
     private static Content hashUntil(long expiresAtMillis) {
