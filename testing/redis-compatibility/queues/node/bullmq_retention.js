@@ -2,7 +2,7 @@
 // the script that completes the job.
 const assert = require('node:assert/strict');
 const { Queue, Worker } = require('bullmq');
-const { connection } = require('./driver');
+const { connection, perform } = require('./driver');
 
 const OLD_JOBS = 1000; // the most that one script removes by default
 const NEW_JOBS = 3;
@@ -12,8 +12,8 @@ const queue = new Queue('retention', { connection });
 
 // Adds jobs, runs them, and returns their ids.
 async function complete(count, opts) {
-  const jobs = await queue.addBulk(Array.from({ length: count }, () => ({ name: 'job', data: {}, opts })));
-  const worker = new Worker(queue.name, async () => {}, { connection, concurrency: 50 });
+  const jobs = await queue.addBulk(Array.from({ length: count }, (_, id) => ({ name: 'job', data: { id }, opts })));
+  const worker = new Worker(queue.name, perform, { connection, concurrency: 50 });
   await new Promise((resolve, reject) => {
     let left = count;
     worker.on('completed', () => --left === 0 && resolve());

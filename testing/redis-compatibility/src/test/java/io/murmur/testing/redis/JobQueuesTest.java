@@ -69,7 +69,9 @@ class JobQueuesTest {
     @Tag("soak")
     void bullMqJobRemovesAThousandOldJobs() throws IOException {
         try (JobDriver driver = new JobDriver(JobLibrary.BULLMQ, 1, LEASE)) {
-            driver.awaitSuccess(driver.start("retention", List.of(servers.getFirst())));
+            Process check = driver.start("retention", List.of(servers.getFirst()));
+            driver.awaitCount(JobDriver.DONE, 1000);
+            driver.awaitSuccess(check);
         }
     }
 

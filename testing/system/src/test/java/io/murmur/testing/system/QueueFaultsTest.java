@@ -60,6 +60,7 @@ class QueueFaultsTest {
                 relays.duringEachFault(nodes, node, this::awaitProgress);
                 stopWorker();
                 startWorker(nodes);
+                awaitProgress();
             }
             while (!workers.isEmpty()) {
                 stopWorker();

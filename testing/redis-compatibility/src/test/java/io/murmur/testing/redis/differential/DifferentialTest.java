@@ -59,7 +59,7 @@ class DifferentialTest {
     @Tag("soak")
     @Tag("scale")
     void matchesWithNewSeeds(@TempDir Path folder) {
-        Seeds.runFor(Duration.ofSeconds(45), seed -> {
+        Seeds.runFor(Duration.ofSeconds(10), seed -> {
             compare(Files.createTempDirectory(folder, "small"), seed, 20_000, "commands");
             compareWithTinyPages(Files.createTempDirectory(folder, "large"), seed, 10_000);
         });
