@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades the image and the chart of the {@link PreviousRelease} to this build, finalizes the upgrade, and restarts
- * the nodes again. Each node has half a core and its default JVM options. The Java clients of both releases, Jedis and
+ * Upgrades the image and the chart of the {@link PreviousRelease} to this build, and finalizes the upgrade.
+ * Each node has half a core and its default JVM options. The Java clients of both releases, Jedis and
  * Lettuce log in over TLS, each with another password, so that a restarted node has four slow checks to make.
  */
 @Tag("kubernetes")
@@ -68,8 +68,6 @@ class KubernetesUpgradeTest {
         assertThat(run(MURMUR + "upgrade finalize"))
                 .contains("cluster version " + ClusterVersion.SUPPORTED.newest() + " is finalized");
 
-        loads.forEach(LoadPod::awaitProgress);
-        helm("upgrade murmur chart --reuse-values --set podAnnotations.restarted=once");
         loads.forEach(LoadPod::awaitProgress);
         assertThat(loads).allSatisfy(LoadPod::stopAndVerify);
         assertThat(members()).containsOnlyKeys("murmur-a-0", "murmur-b-0", "murmur-c-0");

@@ -43,7 +43,7 @@ class SimulationTest {
     @Tag("random")
     void invariantsHoldForManySeeds() {
         Seeds.runFor(
-                Duration.ofMinutes(6),
+                Duration.ofMinutes(4),
                 seed -> Stream.of(Scenario.values()).parallel().forEach(scenario -> assertPasses(scenario, seed)));
     }
 

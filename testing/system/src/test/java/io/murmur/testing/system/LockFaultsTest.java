@@ -76,11 +76,10 @@ class LockFaultsTest {
     }
 
     @Test
-    @Tag("soak")
     @Timeout(value = 40, unit = TimeUnit.MINUTES)
     @Tag("scale")
     void limitsHoldForManyAcquisitions(@TempDir Path folder) throws Exception {
-        run(folder, 2048, 128, Scale.of(5000), Scale.of(10_000, 1_000_000));
+        run(folder, 2048, 128, Scale.of(5000), Scale.of(1_000_000));
     }
 
     /** Repeats all faults until {@code total} acquisitions, with at least {@code step} per worker during each. */

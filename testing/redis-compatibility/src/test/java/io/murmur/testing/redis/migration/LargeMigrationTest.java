@@ -20,8 +20,6 @@ import org.junit.jupiter.api.Timeout;
  * Migrates keys of all types, a long list and a large sorted set under writes, and prints the time of each step. At
  * full scale there are 2,000 writes a second, a million keys, and a million elements in each of those two collections.
  */
-@Tag("redis")
-@Tag("soak")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 @Tag("scale")
 class LargeMigrationTest {
