@@ -51,7 +51,8 @@ class FullDiskTest {
     @Test
     @Tag("soak")
     void rejectsWritesWhileBelowFreeDiskFloor() throws Exception {
-        fillAndEmpty("0.05");
+        // Below the floor, the nodes reclaim space. The floor must be larger than all their files.
+        fillAndEmpty("0.4");
     }
 
     @Test
