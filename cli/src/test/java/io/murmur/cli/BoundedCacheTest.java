@@ -148,8 +148,8 @@ class BoundedCacheTest {
                 MurmurClient client = cluster.client();
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             assertThat(redis.run("CONFIG GET maxmemory-policy")).contains("allkeys-lfu");
-            assertThat(redis.run("CONFIG SET maxmemory-policy volatile-random"))
-                    .contains("volatile-ttl or noeviction, not 'volatile-random'");
+            assertThat(redis.run("CONFIG SET maxmemory-policy fifo"))
+                    .contains("must be one of the following: volatile-lru");
             assertThat(redis.run("CONFIG SET maxmemory-policy volatile-ttl")).isEqualTo("OK");
             for (int key = 0; key < 120; key++) {
                 assertThat(redis.run("SET key-" + key + " value" + (key < 40 ? "" : " EX " + (600 + 10 * key))))
@@ -247,7 +247,7 @@ class BoundedCacheTest {
                     .toList();
             queues.forEach(queue -> queue.send("job"));
             IntStream.range(0, 12).forEach(key -> cache.put("{jobs}large-" + key, "x".repeat(500_000), QUORUM));
-            // More values than queues, so that they are evicted by age.
+
             for (int batch = 0; batch < 16; batch++) {
                 cache.putAll(IntStream.range(500 * batch, 500 * (batch + 1))
                         .boxed()

@@ -253,7 +253,7 @@ class CacheLifecycleTest {
                 "create many --ttl 999999999999d | ttl of cache 'many' is '999999999999d':"
                         + " it must be from 1ms to 36525d, or none",
                 "create a/b | expected 1 to 64 characters from a-z A-Z 0-9 . _ -",
-                "create many --eviction fifo | eviction must be lfu, lru, ttl, written or none",
+                "create many --eviction fifo | eviction must be lfu, lru, random, volatile-lfu,",
                 "set none --ttl 1m | there is no cache 'none'",
                 "set few | nothing to change",
                 "drop few | is in the nodes' configuration",

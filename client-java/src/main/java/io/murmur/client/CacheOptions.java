@@ -29,7 +29,15 @@ public interface CacheOptions {
          * Evicts like {@link #TTL}, but an update that changes a value removes its TTL instead of keeping it. Required
          * by {@link WriteBehindOptions#ttlAfterWrite}, where a TTL means that the value is in the database.
          */
-        WRITTEN
+        WRITTEN,
+        /** Evicts values regardless of how they are read. */
+        RANDOM,
+        /** Like {@link #LFU}, but evicts only values that have a TTL. */
+        VOLATILE_LFU,
+        /** Like {@link #LRU}, but evicts only values that have a TTL. */
+        VOLATILE_LRU,
+        /** Like {@link #RANDOM}, but evicts only values that have a TTL. */
+        VOLATILE_RANDOM
     }
 
     /** Returns the options with nothing set. */

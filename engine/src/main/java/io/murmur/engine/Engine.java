@@ -1,11 +1,12 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.BootstrapTask;
-import io.murmur.cache.eviction.SizeLimitShares;
 import io.murmur.cache.feed.ChangeJournals;
 import io.murmur.cache.feed.ChangeTracker;
 import io.murmur.cache.feed.FeedEnvironment;
 import io.murmur.cache.feed.InvalidationFeeds;
+import io.murmur.cache.size.KeyCount;
+import io.murmur.cache.size.NodeSizes;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
@@ -176,17 +177,17 @@ public final class Engine implements Receiver {
         this.changes = new ChangeTracker(feeds, false);
         this.journals = new ChangeJournals(feeds, settings.minKeysPerReport());
         this.invalidations = new InvalidationFeeds(feeds);
-        this.keyCountEstimator = new KeyCountEstimator(settings.self().id(), clock, shards, this::ring);
+        this.keyCountEstimator = new KeyCountEstimator(clock, shards, this::ring);
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         this.pages = new PageStore(
                 settings.pages(),
                 testHooks.pageCluster(new ShardAtomicBackend(router, shards, rings, clock)),
                 clock,
                 settings.self().id());
-        SizeLimitShares shares = new SizeLimitShares();
+        NodeSizes sizes = new NodeSizes();
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(
-                    index, settings, environment, testHooks, rings, clocks, uptimes, shares, store, pages, waiters));
+                    index, settings, environment, testHooks, rings, clocks, uptimes, sizes, store, pages, waiters));
         }
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.router(router.from(shard)));

@@ -5,7 +5,7 @@ import io.murmur.antientropy.SyncEnvironment;
 import io.murmur.antientropy.SyncShard;
 import io.murmur.cache.CacheShard;
 import io.murmur.cache.eviction.CacheUsage;
-import io.murmur.cache.eviction.SizeLimitShares;
+import io.murmur.cache.size.NodeSizes;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
@@ -108,7 +108,7 @@ public final class EngineShard {
             RingSource rings,
             ClockMonitor clocks,
             Uptimes uptimes,
-            SizeLimitShares shares,
+            NodeSizes sizes,
             ReplicaStore store,
             PageStore pages,
             KeyWaiters waiters) {
@@ -164,7 +164,8 @@ public final class EngineShard {
         quorum.clockGate().update(clocks.status());
         clocks.raiseHighWater(quorum.highWaterMillis());
         clocks.raiseHighWater(store.highestPurgeBoundary(index));
-        this.cache = new CacheShard(quorumEnvironment, quorumSettings, quorum, shares, EmptyQueues::isUnused);
+        this.cache = new CacheShard(
+                quorumEnvironment, quorumSettings, quorum, store.rangeTombstones(), sizes, EmptyQueues::isUnused);
         this.sweeper = new PageSweeper(pages, quorumEnvironment, quorumSettings, loop);
         this.watcher = new KeyWatcher(quorumEnvironment, quorumSettings.caches(), quorum.plans(), waiters);
         this.survey = new ShardSurvey(new SurveyEnvironment(
@@ -195,7 +196,7 @@ public final class EngineShard {
                                                 .lastChangeObserver(lastChanges)
                                                 .and(testHooks.observer(observer))
                                                 .and(cache.expiries())
-                                                .and(cache.largeRoots())
+                                                .and(cache.sizeObserver())
                                                 .and(pages.cacheFiller())
                                                 .and(testHooks.sweepObserver(sweeper))
                                                 .and(quorum.decisionPause())

@@ -310,9 +310,20 @@ class RespTest {
         assertThat(client.run("CONFIG SET port 1"))
                 .isEqualTo("(error) ERR CONFIG SET failed (possibly related to argument 'port') - can't set"
                         + " immutable config");
-        assertThat(client.run("CONFIG SET maxmemory-policy allkeys-lru")).contains("eviction requires a size limit");
+        for (String policy : List.of(
+                "volatile-lru",
+                "volatile-lfu",
+                "volatile-random",
+                "volatile-ttl",
+                "allkeys-lfu",
+                "allkeys-random",
+                "noeviction",
+                "allkeys-lru")) {
+            assertThat(client.run("CONFIG SET maxmemory-policy " + policy)).isEqualTo("OK");
+            assertThat(client.run("CONFIG GET maxmemory-policy")).contains(policy);
+        }
         assertThat(client.run("CONFIG SET maxmemory 100mb")).isEqualTo("OK");
-        assertThat(client.run("CONFIG SET maxmemory-policy allkeys-lru")).isEqualTo("OK");
+
         try (RespClient other = client("b")) {
             assertThat(other.run("CONFIG GET maxmemory*"))
                     .isEqualTo("[\"maxmemory\", \"104857600\", \"maxmemory-policy\", \"allkeys-lru\"]");

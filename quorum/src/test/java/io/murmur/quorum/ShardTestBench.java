@@ -3,6 +3,7 @@ package io.murmur.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Requester;
@@ -107,6 +108,7 @@ public class ShardTestBench {
         public Executor scanReplies = Runnable::run;
 
         public @Nullable Durability lastDurability;
+        public @Nullable CellObserver observer;
 
         @Override
         public void read(Key key, Consumer<ReadOutcome> callback) {
@@ -141,7 +143,7 @@ public class ShardTestBench {
             }
             runOrDefer(() -> callback.accept(
                     fault == null
-                            ? new WriteOutcome.Stored(held.merge(key, cell, Cell::mergePresent), isLate)
+                            ? new WriteOutcome.Stored(merge(key, cell), isLate)
                             : new WriteOutcome.Refused(fault, "injected fault")));
         }
 
@@ -180,6 +182,15 @@ public class ShardTestBench {
                     used.replaceAll(one -> one.key().equals(now.key()) ? now : one);
                 }
             };
+        }
+
+        /** Stores a cell immediately, notifies the observer, and returns the key's newest cell. */
+        public Cell merge(Key key, Cell cell) {
+            Cell newest = held.merge(key, cell, Cell::mergePresent);
+            if (observer != null) {
+                observer.overwritten(key, newest, true);
+            }
+            return newest;
         }
 
         private void runOrDefer(Runnable work) {

@@ -28,7 +28,8 @@ final class CacheSettingsOptions {
             names = "--eviction",
             paramLabel = "HOW",
             description = "eviction policy: lfu (least frequently used, the default), lru (least recently used),"
-                    + " ttl (only entries with a TTL), written (for write-behind) or none (reject writes when full)")
+                    + " random; for entries with a TTL only: volatile-lfu, volatile-lru, volatile-random, ttl (earliest"
+                    + " expiry), written (for write-behind); or none (reject writes when full)")
     private @Nullable String eviction;
 
     @Option(names = "--read", paramLabel = "LEVEL", description = "default read consistency level, such as quorum")

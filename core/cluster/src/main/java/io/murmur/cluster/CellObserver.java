@@ -25,10 +25,15 @@ public interface CellObserver {
     void overwritten(Key key, Cell written, boolean isVisible);
 
     /**
-     * Called when the slots {@code firstSlot..lastSlot} change in bulk, because cells were purged or a damaged file was
-     * lost.
+     * Called when the slots {@code firstSlot..lastSlot} change in bulk, because cells were purged, cleared or
+     * rebuilt.
      */
     void changed(int firstSlot, int lastSlot);
+
+    /** Called when a damaged file with cells of the slots {@code firstSlot..lastSlot} has been lost. */
+    default void lost(int firstSlot, int lastSlot) {
+        changed(firstSlot, lastSlot);
+    }
 
     /** Returns an observer that notifies this observer and then {@code other}. */
     default CellObserver and(CellObserver other) {
@@ -50,6 +55,12 @@ public interface CellObserver {
             public void changed(int firstSlot, int lastSlot) {
                 first.changed(firstSlot, lastSlot);
                 other.changed(firstSlot, lastSlot);
+            }
+
+            @Override
+            public void lost(int firstSlot, int lastSlot) {
+                first.lost(firstSlot, lastSlot);
+                other.lost(firstSlot, lastSlot);
             }
         };
     }

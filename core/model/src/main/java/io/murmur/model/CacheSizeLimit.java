@@ -1,5 +1,7 @@
 package io.murmur.model;
 
+import java.util.Locale;
+
 /**
  * The per-node size limit and eviction policy of a cache. Expired and deleted values do not count towards the limit.
  *
@@ -14,6 +16,9 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
 
     /** Per-entry overhead in bytes for the version, the expiry time and the index. */
     private static final int ENTRY_OVERHEAD_BYTES = 48;
+
+    /** Keeps sums from overflowing, because a client can store a root that claims any size. */
+    private static final long MAX_PAGED_BYTES = 1L << 40;
 
     /** The policy that applies when a cache exceeds its size limit. */
     public enum Eviction {
@@ -34,16 +39,44 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
          */
         WRITTEN,
         /** Never evicts, and rejects writes instead. */
-        NONE;
+        NONE,
+        /** Evicts regardless of accesses, in the cheapest order: the oldest values first. */
+        RANDOM,
+        /** Like {@link #LFU}, but only for values with a TTL. */
+        VOLATILE_LFU,
+        /** Like {@link #LRU}, but only for values with a TTL. */
+        VOLATILE_LRU,
+        /** Like {@link #RANDOM}, but only for values with a TTL. */
+        VOLATILE_RANDOM,
+        /**
+         * {@link #LFU}, chosen by a Redis client before it sets a limit. {@code LFU} without a limit is the default, which
+         * Redis clients see as {@code noeviction}.
+         */
+        ALLKEYS_LFU;
 
-        /** Returns whether the policy chooses among all values based on their accesses. */
+        /** Returns the name of the policy in cache settings, such as {@code volatile-lru}. */
+        public String settingName() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+
+        /** Returns whether the policy also evicts values without a TTL. */
+        public boolean isForAllKeys() {
+            return this == LFU || this == ALLKEYS_LFU || this == LRU || this == RANDOM;
+        }
+
+        /** Returns whether the policy prefers to keep values that have been accessed. */
         public boolean isAccessBased() {
-            return this == LFU || this == LRU;
+            return isFrequencyBased() || this == LRU || this == VOLATILE_LRU;
+        }
+
+        /** Returns whether the policy is S3-FIFO. */
+        public boolean isFrequencyBased() {
+            return this == LFU || this == ALLKEYS_LFU || this == VOLATILE_LFU;
         }
 
         /** Returns whether the policy may evict a value with this expiry time. */
         public boolean mayEvict(long expiresAtMillis) {
-            return isAccessBased() || (this != NONE && expiresAtMillis != Cell.NEVER);
+            return isForAllKeys() || (this != NONE && expiresAtMillis != Cell.NEVER);
         }
     }
 
@@ -54,13 +87,33 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
         }
     }
 
+    /** Returns this limit with the most similar of the policies that release 0.2.0 has. */
+    public CacheSizeLimit withLegacyEviction() {
+        return new CacheSizeLimit(
+                maxBytes,
+                maxEntries,
+                switch (eviction) {
+                    case LFU, LRU, TTL, WRITTEN, NONE -> eviction;
+                    case ALLKEYS_LFU -> Eviction.LFU;
+                    case RANDOM -> Eviction.LRU;
+                    case VOLATILE_LFU, VOLATILE_LRU, VOLATILE_RANDOM -> Eviction.TTL;
+                });
+    }
+
+    /** Returns whether release 0.2.0 has this policy. */
+    public boolean hasLegacyEviction() {
+        return equals(withLegacyEviction());
+    }
+
     /** Returns whether a byte or entry limit is set. */
     public boolean isBounded() {
         return maxBytes != Long.MAX_VALUE || maxEntries != Long.MAX_VALUE;
     }
 
-    /** Returns the number of bytes that an entry counts towards the size limit. */
+    /** Returns the number of bytes that an entry counts towards the size limit, including its pages. */
     public static long bytesOf(Key key, Cell.Live value) {
-        return (long) ENTRY_OVERHEAD_BYTES + key.bytes().length + value.value().length();
+        return (long) ENTRY_OVERHEAD_BYTES
+                + key.bytes().length
+                + Math.max(value.value().length(), Math.min(value.value().totalBytes(), MAX_PAGED_BYTES));
     }
 }

@@ -647,7 +647,9 @@ final class ShardStore implements Storage {
             return;
         }
         cells.clearRowCache();
-        notifySlotsChanged(firstSlot, lastSlot);
+        if (observer != null) {
+            observer.lost(firstSlot, lastSlot);
+        }
         rebuild.onDataLost();
     }
 

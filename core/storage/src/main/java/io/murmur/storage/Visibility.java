@@ -79,7 +79,7 @@ final class Visibility {
             observer.changed(key, visible, current);
         } else if (visible != null) {
             // The purge boundary was raised while the deletion was in flight.
-            observer.changed(key.slot(), key.slot());
+            observer.overwritten(key, current, false);
         }
     }
 }

@@ -2,11 +2,13 @@ package io.murmur.cache;
 
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.eviction.ShardEviction;
-import io.murmur.cache.eviction.SizeLimitShares;
-import io.murmur.cache.eviction.UnusedQueues;
 import io.murmur.cache.expiry.ExpiryNotifier;
 import io.murmur.cache.feed.ChangeReporter;
+import io.murmur.cache.size.NodeSizes;
+import io.murmur.cache.size.ShardSizes;
+import io.murmur.cache.size.UnusedQueues;
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Purpose;
 import io.murmur.model.NodeId;
@@ -19,6 +21,7 @@ import java.util.Map;
 /** Adds eviction, expiry and change reporting to a {@link QuorumShard}. Use it only on the shard's thread. */
 public final class CacheShard {
 
+    private final ShardSizes sizes;
     private final ShardEviction eviction;
     private final ChangeReporter changeReporter;
     private final ExpiryNotifier expiries;
@@ -28,15 +31,17 @@ public final class CacheShard {
      *
      * @param environment the environment of {@code quorum}
      * @param settings the settings of {@code quorum}
-     * @param shares the same instance for all shards of the node
+     * @param nodeSizes the same instance for all shards of the node
      */
     public CacheShard(
             QuorumEnvironment environment,
             QuorumSettings settings,
             QuorumShard quorum,
-            SizeLimitShares shares,
+            RangeTombstones rangeTombstones,
+            NodeSizes nodeSizes,
             UnusedQueues unusedQueues) {
-        this.eviction = new ShardEviction(environment, settings, quorum, shares, unusedQueues);
+        this.sizes = new ShardSizes(environment, settings, rangeTombstones, unusedQueues, nodeSizes);
+        this.eviction = new ShardEviction(environment, settings, quorum, sizes, unusedQueues);
         this.changeReporter = new ChangeReporter(environment, settings, quorum);
         this.expiries = new ExpiryNotifier(environment, settings, quorum, changeReporter);
         quorum.setAccessListener(eviction);
@@ -44,6 +49,7 @@ public final class CacheShard {
 
     /** Switches to the cache definitions of a new ring. Call it after {@link QuorumShard#ringChanged}. */
     public void ringChanged() {
+        sizes.ringChanged();
         eviction.cachesChanged();
         expiries.cachesChanged();
     }
@@ -67,9 +73,13 @@ public final class CacheShard {
         return changeReporter;
     }
 
-    /** Returns the detector of large collections. It must be registered as an observer of the shard's storage. */
-    public CellObserver largeRoots() {
-        return eviction.largeRoots();
+    /** Returns the observer that measures caches and starts evictions. It must be registered with the shard's storage. */
+    public CellObserver sizeObserver() {
+        return sizes.and(eviction.observer());
+    }
+
+    public ShardSizes sizes() {
+        return sizes;
     }
 
     /** Returns the usage of each cache that has been accessed or has a size limit. */

@@ -1,6 +1,6 @@
 package io.murmur.cache;
 
-import io.murmur.cache.eviction.SizeLimitShares;
+import io.murmur.cache.size.NodeSizes;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.NodeId;
@@ -31,18 +31,15 @@ public final class CacheBench extends ShardTestBench {
     }
 
     public CacheBench(Ring ring, UnaryOperator<QuorumSettings> change) {
-        this(ring, change, 1, 0, new SizeLimitShares());
+        this(ring, change, 1, 0, new NodeSizes());
     }
 
-    /** @param shares the same instance for all shards of the node */
+    /** @param sizes the same instance for all shards of the node */
     public CacheBench(
-            Ring ring,
-            UnaryOperator<QuorumSettings> change,
-            long seed,
-            long greatestTimestamp,
-            SizeLimitShares shares) {
+            Ring ring, UnaryOperator<QuorumSettings> change, long seed, long greatestTimestamp, NodeSizes sizes) {
         super(ring, change, seed, greatestTimestamp);
-        cache = new CacheShard(environment, settings, shard, shares, (cell, wallMillis) -> false);
+        cache = new CacheShard(environment, settings, shard, (name, slot) -> null, sizes, (cell, wallMillis) -> false);
+        storage.observer = cache.sizeObserver();
     }
 
     /** Advances time. Meanwhile, live replicas report that they have no pinned cells when eviction asks for them. */

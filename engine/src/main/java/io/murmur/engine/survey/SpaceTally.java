@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Builds a {@link SpaceSummary} from the entries of a scan, in bounded memory. Not thread-safe. */
 final class SpaceTally {
 
-    /** Keeps the sums from overflowing, because a client can store a root that claims any size. */
-    private static final long MAX_PAGED_BYTES = 1L << 40;
-
     private final Map<String, CacheSpace> caches = new HashMap<>();
     private final PriorityQueue<LargeKey> largest = new PriorityQueue<>(Comparator.comparingLong(LargeKey::bytes));
     private final PrefixCounts prefixes = new PrefixCounts();
@@ -32,8 +29,7 @@ final class SpaceTally {
     /** Adds an unexpired entry that is not a transaction's intent. A placeholder takes space, but is not a key. */
     void add(Key key, Cell.Live cell, long nowMillis) {
         TypedValue value = cell.value();
-        long bytes =
-                CacheSizeLimit.bytesOf(key, cell) + Math.clamp(value.totalBytes() - value.length(), 0, MAX_PAGED_BYTES);
+        long bytes = CacheSizeLimit.bytesOf(key, cell);
         if (value.isPlaceholder()) {
             caches.merge(key.cache(), new CacheSpace(0, bytes, 0, 0), CacheSpace::plus);
             return;

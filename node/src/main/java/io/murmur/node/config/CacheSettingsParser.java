@@ -9,6 +9,7 @@ import io.murmur.model.ring.Caches;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,16 +145,12 @@ public final class CacheSettingsParser {
     }
 
     private static CacheSizeLimit.Eviction eviction(String text) {
-        return switch (text) {
-            case "lfu" -> CacheSizeLimit.Eviction.LFU;
-            case "ttl" -> CacheSizeLimit.Eviction.TTL;
-            case "written" -> CacheSizeLimit.Eviction.WRITTEN;
-            case "lru" -> CacheSizeLimit.Eviction.LRU;
-            case "none" -> CacheSizeLimit.Eviction.NONE;
-            default ->
-                throw new IllegalArgumentException(
-                        "eviction must be lfu, lru, ttl, written or none, not '" + text + "'");
-        };
+        return Stream.of(CacheSizeLimit.Eviction.values())
+                .filter(policy -> policy.settingName().equals(text))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "eviction must be lfu, lru, random, volatile-lfu, volatile-lru, volatile-random, ttl, written or"
+                                + " none, not '" + text + "'"));
     }
 
     private static Durability durability(String text) {

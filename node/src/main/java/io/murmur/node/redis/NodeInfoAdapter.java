@@ -1,9 +1,9 @@
 package io.murmur.node.redis;
 
+import io.murmur.cache.size.KeyCount;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
-import io.murmur.engine.KeyCount;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;

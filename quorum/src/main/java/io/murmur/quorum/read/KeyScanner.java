@@ -197,9 +197,7 @@ public final class KeyScanner {
                 @Override
                 void onQuorum(List<ShardReply<HeadsReply>> quorum) {
                     add(MergedKeyListing.of(ring, slots, quorum, limit));
-                    if (call.cutoff() != 0) {
-                        removeKeysAboveCutoff(quorum);
-                    }
+
                     listedSlots += ring.lastSlot(partitions.getFirst()) + 1 - slots.first();
                     listedSlots += (partitions.size() - 1) * ring.slotsPerPartition();
                     if (rest.first() > slots.last() && mayContinue()) {
@@ -233,23 +231,6 @@ public final class KeyScanner {
                 }
             } else {
                 keys.addAll(merged.changed(call.cache(), call.changedSinceMillis()));
-            }
-        }
-
-        /** Removes the keys that a majority of each region's replicas have listed with a version above the cutoff. */
-        private void removeKeysAboveCutoff(List<PartitionQuery.ShardReply<HeadsReply>> replies) {
-            Map<Key, Integer> replicasByKey = new HashMap<>();
-            for (PartitionQuery.ShardReply<HeadsReply> part : replies) {
-                for (SyncReply.Head head : part.reply().heads()) {
-                    ReplicaPlan plan = context.plans().plan(head.key().slot(), cache);
-                    int index = plan.indexOf(part.from());
-                    if (index >= 0 && head.version().timestamp() > call.cutoff()) {
-                        int replicas = replicasByKey.merge(head.key(), 1 << index, (a, b) -> a | b);
-                        if (plan.rule(Consistency.EACH_QUORUM).isMetBy(replicas, plan)) {
-                            keys.remove(head.key());
-                        }
-                    }
-                }
             }
         }
 

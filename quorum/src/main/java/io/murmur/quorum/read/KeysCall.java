@@ -48,9 +48,8 @@ public record KeysCall(
     }
 
     /**
-     * Creates a request for the keys of {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cells, except those that
-     * a majority of each region stores with a timestamp above {@code cutoff}. Afterwards, no pinned cell up to that
-     * timestamp can be acknowledged in the listed slots.
+     * Creates a request for the keys of {@linkplain io.murmur.cluster.atomic.PinnedCells pinned} cells.
+     * Afterwards, no pinned cell up to the timestamp {@code cutoff} can be acknowledged in the listed slots.
      */
     public static KeysCall ofPinned(
             String cache, SlotSet slots, @Nullable Key after, int limit, long deadlineNanos, long cutoff) {

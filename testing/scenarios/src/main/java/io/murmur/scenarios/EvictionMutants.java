@@ -223,9 +223,9 @@ final class EvictionMutants {
             "QueueEvictionTest#keepsQueueInsideAbandonedIntent",
             onSent(Message.class, message -> withHeads(message, head -> !head.needsRead())));
 
-    /** An eviction by age hides a queue whose renewal has failed before. */
-    static final Mutant EVICT_QUEUE_AFTER_FAILED_RENEWAL =
-            new Mutant("QueueEvictionTest#skipsOnlyThePartitionWhoseQueueCannotBeRenewed", new Mutation() {
+    /** A replica does not list a queue that it has listed before. */
+    static final Mutant LIST_QUEUE_ONLY_ONCE =
+            new Mutant("QueueEvictionTest#skipsOnlyThePartitionWithQueue", new Mutation() {
                 @Override
                 NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
                     Set<SyncReply.Head> listed = new HashSet<>();

@@ -2,6 +2,7 @@ package io.murmur.scenarios;
 
 import io.murmur.antientropy.SyncSettings;
 import io.murmur.cache.eviction.CacheUsage;
+import io.murmur.cache.size.KeyCount;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
@@ -36,7 +37,6 @@ import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineSettings;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.EngineTestHooks;
-import io.murmur.engine.KeyCount;
 import io.murmur.engine.Membership;
 import io.murmur.engine.MembershipListener;
 import io.murmur.gossip.GossipSettings;
@@ -569,7 +569,7 @@ final class MurmurProcess implements SimulatedProcess {
     private StoreSettings store(int partitions) {
         IntUnaryOperator shardOfSlot = slot -> slot / (Slots.COUNT / partitions) % shards;
         StoreSettings defaults = StoreSettings.of(shards, shardOfSlot);
-        int fileBytes = profile.hasQueues() ? 25 * SMALL_FILE_BYTES : SMALL_FILE_BYTES;
+        int fileBytes = profile.hasQueues() ? 25 * SMALL_FILE_BYTES : fileBytes();
         return new StoreSettings(
                 shards,
                 shardOfSlot,
@@ -583,13 +583,17 @@ final class MurmurProcess implements SimulatedProcess {
                 Duration.ofSeconds(isPurgedOften ? 2 : 20));
     }
 
+    private int fileBytes() {
+        return profile == SimulationProfile.BULK ? 1 << 20 : SMALL_FILE_BYTES;
+    }
+
     private HintSettings hints(int index) {
         HintSettings defaults = HintSettings.of(index, shards);
         return new HintSettings(
                 index,
                 shards,
                 mutation.mutateHintWindow(profile.hintWindow()),
-                SMALL_FILE_BYTES,
+                fileBytes(),
                 defaults.liveTargetHintsPerSecond(),
                 defaults.liveTargetBytesPerSecond(),
                 defaults.bounds(),

@@ -25,6 +25,9 @@ enum SimulationProfile {
     /** Anti-entropy is disabled, so replicas converge through hinted handoff only. */
     HINTS_ALONE(LONG.hintWindow, LONG.purgeAfter, 0),
 
+    /** Like {@link #HINTS_ALONE}, with files for thousands of writes. */
+    BULK(LONG.hintWindow, LONG.purgeAfter, 0),
+
     /** All hints are discarded, so replicas converge through anti-entropy only. */
     ROUNDS_ALONE(LONG.hintWindow, LONG.purgeAfter, 0),
 
@@ -43,8 +46,8 @@ enum SimulationProfile {
     /** Like {@link #BOUNDED_LFU}, with a size limit in bytes. */
     BYTES_LFU(smallByteLimit(CacheSizeLimit.Eviction.LFU)),
 
-    /** Like {@link #BOUNDED_TTL}, with a size limit in bytes. */
-    BYTES_TTL(smallByteLimit(CacheSizeLimit.Eviction.TTL)),
+    /** Like {@link #BYTES}, but only values with a TTL are evicted. */
+    BYTES_TTL(smallByteLimit(CacheSizeLimit.Eviction.VOLATILE_LRU)),
 
     /** {@link SuddenEvictions} evicts values during atomic operations, and reads skip the Paxos prepare phase. */
     YOUNG_MARKS(largeEntryLimit()),
@@ -171,7 +174,7 @@ enum SimulationProfile {
 
     /** Returns whether anti-entropy is enabled. */
     boolean hasAntiEntropy() {
-        return this != HINTS_ALONE && this != PAGED_WITHOUT_REPAIR;
+        return this != HINTS_ALONE && this != BULK && this != PAGED_WITHOUT_REPAIR;
     }
 
     /** Selects an eviction profile by the seed modulo 7, independently of the choices that use moduli 2 to 5. */

@@ -91,31 +91,18 @@ class QueueEvictionTest {
         cluster.write(QUEUE, cluster.oldCell(queue()), List.of(first, last));
         cluster.world.kill(last);
         cluster.world.run(Duration.ofSeconds(3));
-        Version beforeFlood = cluster.version(Duration.ZERO);
-        cluster.flood(2 * MAX_ENTRIES, cluster.replicas.subList(0, 2));
+        Key oldest = cluster.flood(MAX_ENTRIES - 1, cluster.replicas.subList(0, 2));
         cluster.world.run(Duration.ofSeconds(1));
         cluster.write(QUEUE, new Cell.Live(cluster.version(Duration.ZERO), Cell.NEVER, queue()), List.of(first));
+        cluster.flood(MAX_ENTRIES / 2, cluster.replicas.subList(0, 2));
 
-        cluster.awaitEvictionUpTo(beforeFlood);
+        cluster.awaitEvictionOf(oldest);
         cluster.world.kill(first);
         cluster.world.start(last);
         cluster.world.run(Duration.ofSeconds(3));
         cluster.coordinator = last;
 
         assertThat(cluster.size(QUEUE)).isEqualTo(mutant == Mutant.NONE ? 1 : 0);
-    }
-
-    @Test
-    void doesNotRenewRecentlyWrittenQueue() {
-        Cluster cluster = new Cluster(Mutant.NONE);
-        Version beforeFlood = cluster.version(Duration.ZERO);
-        cluster.flood(2 * MAX_ENTRIES, cluster.replicas);
-        cluster.world.run(Duration.ofSeconds(1));
-        cluster.write(QUEUE, new Cell.Live(cluster.version(Duration.ZERO), Cell.NEVER, queue()), cluster.replicas);
-
-        cluster.awaitEvictionUpTo(beforeFlood);
-
-        assertThat(cluster.atomicOperations()).isZero();
     }
 
     @Test
@@ -132,7 +119,7 @@ class QueueEvictionTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "MISS_QUEUES_AFTER_SCAN"})
     void keepsQueuesCreatedDuringEvictions(Mutant mutant) {
-        Cluster cluster = new Cluster(mutant, 3, 1, Eviction.LFU, MAX_ENTRIES);
+        Cluster cluster = new Cluster(mutant);
         cluster.evictByAge();
         cluster.apply(QUEUE, SEND);
 
@@ -182,10 +169,10 @@ class QueueEvictionTest {
                 .containsExactly(true, true, false);
     }
 
-    /** One of two replicas suffices to list the queues, but not to renew them. */
+    /** One of two replicas suffices to list the queues, but not to evict individually. */
     @ParameterizedTest
-    @ValueSource(strings = {"NONE", "EVICT_QUEUE_AFTER_FAILED_RENEWAL"})
-    void skipsOnlyThePartitionWhoseQueueCannotBeRenewed(Mutant mutant) {
+    @ValueSource(strings = {"NONE", "LIST_QUEUE_ONLY_ONCE"})
+    void skipsOnlyThePartitionWithQueue(Mutant mutant) {
         Cluster cluster = new Cluster(mutant, 2, 1, Eviction.LRU, MAX_ENTRIES);
         cluster.write(QUEUE, cluster.oldCell(queue()), cluster.replicas);
         // Partitions that are six apart belong to the same shard.
@@ -264,30 +251,17 @@ class QueueEvictionTest {
     }
 
     @Test
-    void regionThatIsCutOffEvictsOlderValuesByAgeButSparesNewQueueOfTheOtherRegion() {
-        Cluster cluster = new Cluster(Mutant.NONE, 3, 2, Eviction.LRU, MAX_ENTRIES);
-        List<NodeId> local = cluster.replicasIn(true);
-        List<NodeId> remote = cluster.replicasIn(false);
+    void evictsByRangeAgainOnceTheQueueIsDeleted() {
+        Cluster cluster = new Cluster(Mutant.NONE);
+        cluster.apply(QUEUE, SEND);
         cluster.evictByAge();
-        cluster.world.run(Duration.ofSeconds(8));
-        // These values replace all others, and are newer than the fences of those evictions.
-        Version beforeLastValues = cluster.version(Duration.ZERO);
-        cluster.flood(MAX_ENTRIES - 1, cluster.replicas);
-        cluster.world.run(Duration.ofSeconds(13));
-        cluster.world.cut(Set.copyOf(local), Set.copyOf(remote));
-        cluster.world.cut(Set.copyOf(remote), Set.copyOf(local));
-        cluster.write(QUEUE, new Cell.Live(cluster.version(Duration.ZERO), Cell.NEVER, queue()), remote);
+        assertThat(cluster.stored(cluster.rangeTombstone())).isNull();
 
-        Key firstAfterCut = cluster.flood(MAX_ENTRIES / 2, local);
-        cluster.awaitEvictionUpTo(beforeLastValues);
-        assertThat(cluster.atomicOperations()).isZero();
-
-        cluster.flood(2 * MAX_ENTRIES, local);
+        cluster.write(QUEUE, new Cell.Tombstone(cluster.version(Duration.ZERO)), cluster.replicas);
         cluster.world.run(Duration.ofSeconds(10));
-        assertThat(cluster.isStored(firstAfterCut)).isFalse();
-        cluster.world.heal();
-        cluster.world.run(Duration.ofSeconds(5));
-        assertThat(cluster.size(QUEUE)).isOne();
+        cluster.evictByAge();
+
+        assertThat(cluster.stored(cluster.rangeTombstone())).isNotNull();
     }
 
     @Test
@@ -331,12 +305,12 @@ class QueueEvictionTest {
     }
 
     @Test
-    void evictsFewValuesWithoutRenewingManyQueues() {
+    void evictsFewValuesWithoutRewritingManyQueues() {
         Cluster cluster = new Cluster(Mutant.NONE, 3, 1, Eviction.LRU, 100);
         IntStream.range(0, 90)
                 .forEach(n -> cluster.write(Key.of(CACHE, "{jobs}" + n), cluster.oldCell(queue()), cluster.replicas));
 
-        Key oldest = cluster.flood(9, cluster.replicas);
+        Key oldest = cluster.flood(11, cluster.replicas);
         cluster.world.run(Duration.ofSeconds(5));
 
         assertThat(cluster.isStored(oldest)).isFalse();
@@ -416,24 +390,16 @@ class QueueEvictionTest {
             world.run(Duration.ofSeconds(3));
         }
 
-        /** Overfills the queue's slot, and waits until a range tombstone covers everything that was written before. */
+        /** Overfills the queue's slot, and waits until eviction has passed everything that was written before. */
         void evictByAge() {
             world.run(Duration.ofSeconds(1));
-            Version before = version(Duration.ZERO);
-            flood(2 * MAX_ENTRIES, replicas);
-            awaitEvictionUpTo(before);
+            awaitEvictionOf(flood(2 * MAX_ENTRIES, replicas));
         }
 
-        void awaitEvictionUpTo(Version before) {
-            for (int second = 0; second < 20 && !isEvictedUpTo(before); second++) {
-                world.run(Duration.ofSeconds(1));
-            }
-            assertThat(isEvictedUpTo(before)).isTrue();
-        }
-
-        private boolean isEvictedUpTo(Version version) {
-            Cell rangeTombstone = stored(rangeTombstone());
-            return rangeTombstone != null && rangeTombstone.version().isAfter(version);
+        void awaitEvictionOf(Key key) {
+            // Polling would count as use of the key.
+            world.run(Duration.ofSeconds(3));
+            assertThat(isStored(key)).isFalse();
         }
 
         /** Writes new values to the queue's slot on some replicas, and returns the first key. */

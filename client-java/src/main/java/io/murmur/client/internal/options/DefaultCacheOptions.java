@@ -3,6 +3,7 @@ package io.murmur.client.internal.options;
 import io.murmur.client.CacheOptions;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.KeyEvent;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class DefaultCacheOptions implements CacheOptions {
     @Override
     public CacheOptions eviction(Eviction eviction) {
         Objects.requireNonNull(eviction, "eviction");
-        return with("eviction", eviction.name().toLowerCase(Locale.ROOT));
+        return with("eviction", CacheSizeLimit.Eviction.valueOf(eviction.name()).settingName());
     }
 
     @Override

@@ -41,11 +41,9 @@ public record DefaultCacheDescription(
 
     private static Optional<CacheOptions.Eviction> eviction(CacheSizeLimit.Eviction eviction) {
         return switch (eviction) {
-            case LFU -> Optional.of(CacheOptions.Eviction.LFU);
-            case LRU -> Optional.of(CacheOptions.Eviction.LRU);
-            case TTL -> Optional.of(CacheOptions.Eviction.TTL);
-            case WRITTEN -> Optional.of(CacheOptions.Eviction.WRITTEN);
             case NONE -> Optional.empty();
+            case ALLKEYS_LFU -> Optional.of(CacheOptions.Eviction.LFU);
+            default -> Optional.of(CacheOptions.Eviction.valueOf(eviction.name()));
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.murmur.cluster.scan;
 
+import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.StorageFault;
@@ -7,6 +8,7 @@ import io.murmur.cluster.message.WireBytes;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SlotSet;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -153,6 +155,18 @@ public final class SteppedScan {
                     : last;
         };
         step(pages, after, seek, isActive, visitor, callback);
+    }
+
+    /** Scans a cache with {@link Storage#scanCache}. The visitor must ignore the keys of other caches and slots. */
+    public void runForCache(
+            Storage storage,
+            String cache,
+            SlotSet slots,
+            @Nullable Key after,
+            Predicate<KeyedCell> visitor,
+            Consumer<Result> callback) {
+        Pages pages = (from, limit, onPage) -> storage.scanCache(cache, slots, from, limit, onPage);
+        runFor(cache, KeyKind.ENTRY, pages, after, () -> true, visitor, callback);
     }
 
     private void step(

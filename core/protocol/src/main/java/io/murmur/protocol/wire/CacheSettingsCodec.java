@@ -24,7 +24,12 @@ final class CacheSettingsCodec {
             CacheSizeLimit.Eviction.LRU,
             CacheSizeLimit.Eviction.LFU,
             CacheSizeLimit.Eviction.TTL,
-            CacheSizeLimit.Eviction.WRITTEN);
+            CacheSizeLimit.Eviction.WRITTEN,
+            CacheSizeLimit.Eviction.RANDOM,
+            CacheSizeLimit.Eviction.VOLATILE_LFU,
+            CacheSizeLimit.Eviction.VOLATILE_LRU,
+            CacheSizeLimit.Eviction.VOLATILE_RANDOM,
+            CacheSizeLimit.Eviction.ALLKEYS_LFU);
 
     /** Flag in the eviction byte: the letters of the keyspace events follow. */
     private static final int WITH_EVENTS = 0x40;

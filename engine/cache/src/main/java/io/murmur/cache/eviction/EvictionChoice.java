@@ -1,153 +1,139 @@
 package io.murmur.cache.eviction;
 
-import io.murmur.cache.eviction.ShardSample.Value;
+import com.google.common.collect.Streams;
+import io.murmur.cache.size.CacheSize;
+import io.murmur.cache.size.SampledValue;
+import io.murmur.cache.size.ValueMetadata;
 import io.murmur.model.CacheSizeLimit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 
 /**
- * Selects, from a sample, the values to evict from a cache that exceeds its size limit. Has no side effects.
+ * Selects the values to evict from the sample of a cache that exceeds a limit. The cutoff depends on the values that
+ * remain, so shards and replicas that evict at the same time do not evict the excess twice. Has no side effects.
  *
  * <p>The three queues of S3-FIFO (Yang, Zhang, Qiu, Yue, Vigfusson, SOSP 2023, section 4.1) are implicit, and ordered
  * by version. The small queue consists of the values unused since insertion. They are evicted individually, and leave
  * {@linkplain io.murmur.model.Cell#evictionTombstoneExpiry eviction tombstones}. All other values form the main queue,
  * whose oldest part is evicted by age, together with equally old eviction tombstones.
- *
- * @param singles values to evict individually
- * @param shareByAge fraction of the cache to evict by age, 0 to 1
  */
-record EvictionChoice(List<Value> singles, double shareByAge) {
+final class EvictionChoice {
 
-    /** Fraction of the size limit above which eviction starts. It evicts down to the low watermark. */
-    static final double HIGH_WATERMARK = 0.98;
+    /** The fraction of the limit that an eviction aims to leave. */
+    private static final double TARGET_USAGE = 0.98;
 
-    static final double LOW_WATERMARK = 0.95;
+    /** How far an eviction may fall short of that, because a value is large or the used values are not renewed. */
+    private static final double MAX_SHORTFALL = 0.08;
 
-    /** Size of the small queue as a fraction of the cache, as in the paper. */
+    /** One eviction leaves at least this fraction of a cache, because the sample of a smaller rest is not accurate. */
+    private static final double MIN_REST = 0.5;
+
+    private static final double ROUNDING_ERROR = 1e-9;
+
+    /** Size of the small queue as a fraction of the limit, as in the paper. */
     private static final double SMALL_QUEUE_SHARE = 0.1;
 
-    /**
-     * Maximum individual evictions per S3-FIFO selection. Each costs an atomic operation, so under a flood of new keys
-     * the rest is evicted by age.
-     */
-    private static final int MAX_SINGLES = 512;
+    /** Above this usage, individual evictions from the small queue have not kept up with the writes. */
+    private static final double MAX_USAGE_FOR_SMALL_QUEUE = 1.1;
 
-    /**
-     * Maximum eviction tombstones per value. Above it, eviction is by age only, which also removes eviction tombstones.
-     */
+    /** Above this ratio, eviction is by age, which also removes eviction tombstones. */
     private static final int MAX_EVICTION_TOMBSTONES_PER_VALUE = 2;
 
-    /**
-     * If this fraction of the oldest values is in the small queue, eviction by age has the same effect at lower cost.
-     */
+    /** If this fraction of the oldest values is in the small queue, eviction by age has the same effect at lower cost. */
     private static final double NEARLY_ALL = 0.9;
 
     /** Values that expire within this time are evicted last: they free their space soon, and may be leases or locks. */
     private static final long EXPIRES_SOON_MILLIS = 10_000;
 
-    private static final Comparator<Value> OLDEST_FIRST =
-            (one, other) -> Long.compareUnsigned(one.timestamp(), other.timestamp());
+    private static final Comparator<ValueMetadata> OLDEST_FIRST = Comparator.comparingLong(ValueMetadata::timestamp)
+            // The hash itself would sort the sampled values before the others.
+            .thenComparingLong(value -> Long.reverse(value.hash()));
 
-    /**
-     * A sample of one cache.
-     *
-     * @param isEnough whether evicting sampled values suffices, because the sample is complete or sampling is frequent
-     *     enough
-     * @param wallMillis when the sample was taken
-     * @param weight weighs a value in entries or bytes, depending on which limit is exceeded most
-     */
-    record Sample(
-            List<Value> values,
-            int evictionTombstones,
-            boolean isEnough,
-            long wallMillis,
-            ToLongFunction<Value> weight) {
+    private final CacheSizeLimit.Eviction policy;
+    private final CacheSize size;
+    private final LimitUsage usage;
+    private final Comparator<ValueMetadata> order;
 
-        /** Returns the oldest unpinned values that together make up the given fraction of the sample's weight. */
-        List<Value> oldest(double share) {
-            return first(
-                    values.stream()
-                            .filter(value -> !value.isPinned())
-                            .sorted(OLDEST_FIRST)
-                            .toList(),
-                    share);
-        }
+    /** The sampled values that may be evicted, in that order. */
+    private final List<SampledValue> candidates;
 
-        private List<Value> first(List<Value> ordered, double share) {
-            double left = share * weightOf(values);
-            int count = 0;
-            while (count < ordered.size() && left > 0) {
-                left -= weight.applyAsLong(ordered.get(count++));
-            }
-            return ordered.subList(0, count);
-        }
-
-        /** Returns the weight of the given values as a fraction of the sample's weight. */
-        double shareOf(List<Value> subset) {
-            return (double) weightOf(subset) / Math.max(1, weightOf(values));
-        }
-
-        private long weightOf(List<Value> subset) {
-            return subset.stream().mapToLong(weight).sum();
-        }
-
-        /** Returns the matching values that may be evicted, in the given order. */
-        private List<Value> candidates(Predicate<Value> filter, Comparator<Value> order) {
-            return values.stream()
-                    .filter(value -> value.key().kind().isEvictable() && !value.isPinned() && filter.test(value))
-                    .sorted(order)
-                    .toList();
-        }
-    }
-
-    /**
-     * Selects the values to evict under the given policy.
-     *
-     * @param used used fraction of the size limit, above {@link #HIGH_WATERMARK}
-     * @param isOnProbation tests whether a value is unused since insertion
-     */
-    static EvictionChoice of(
-            CacheSizeLimit.Eviction eviction, Sample sample, double used, Predicate<Value> isOnProbation) {
-        return switch (eviction) {
-            case LFU -> selectByS3Fifo(sample, used, isOnProbation);
-            case LRU -> new EvictionChoice(List.of(), excess(used));
-            case TTL, WRITTEN, NONE -> {
-                List<Value> expiring = sample.candidates(
-                        value -> eviction.mayEvict(value.expiresAtMillis()),
-                        Comparator.comparing((Value value) ->
-                                        value.expiresAtMillis() < sample.wallMillis + EXPIRES_SOON_MILLIS)
-                                .thenComparingLong(Value::expiresAtMillis));
-                yield new EvictionChoice(sample.first(expiring, excess(used)), 0);
-            }
-        };
-    }
-
-    private static EvictionChoice selectByS3Fifo(Sample sample, double used, Predicate<Value> isOnProbation) {
-        List<Value> oldest = sample.oldest(Math.max(SMALL_QUEUE_SHARE, excess(used)));
-        if (sample.evictionTombstones > MAX_EVICTION_TOMBSTONES_PER_VALUE * sample.values.size()
-                || oldest.stream().filter(isOnProbation).count() >= NEARLY_ALL * oldest.size()) {
-            return new EvictionChoice(List.of(), excess(used));
-        }
-        List<Value> small = sample.candidates(isOnProbation, OLDEST_FIRST);
-        double spare = sample.shareOf(small) - SMALL_QUEUE_SHARE / used;
-        List<Value> singles = sample.first(small, Math.min(excess(used), spare)).stream()
-                .limit(MAX_SINGLES)
+    EvictionChoice(CacheSizeLimit.Eviction policy, CacheSize size, LimitUsage usage, long wallMillis) {
+        this.policy = policy;
+        this.size = size;
+        this.usage = usage;
+        this.order = policy == CacheSizeLimit.Eviction.TTL || policy == CacheSizeLimit.Eviction.WRITTEN
+                ? Comparator.comparing(
+                                (ValueMetadata value) -> value.expiresAtMillis() < wallMillis + EXPIRES_SOON_MILLIS)
+                        .thenComparingLong(ValueMetadata::expiresAtMillis)
+                        .thenComparing(OLDEST_FIRST)
+                : OLDEST_FIRST;
+        this.candidates = Streams.stream(size.sample())
+                .filter(sampled -> sampled.value().isEvictableBy(policy))
+                .sorted(Comparator.comparing(SampledValue::value, order))
                 .toList();
-        double left = sample.isEnough ? used * (1 - sample.shareOf(singles)) : used;
-        return new EvictionChoice(singles, left > HIGH_WATERMARK ? (left - LOW_WATERMARK) / used : 0);
     }
 
-    /**
-     * Returns whether nearly all the values are in S3-FIFO's main queue, which means that they have been used since
-     * insertion.
-     */
-    static boolean areInMainQueue(List<Value> values, Predicate<Value> isOnProbation) {
-        return values.stream().filter(isOnProbation.negate()).count() >= NEARLY_ALL * values.size();
+    /** Selects the victims. Those that have been used are to be renewed instead. */
+    Victims victims() {
+        if (policy.isFrequencyBased() && usage.used() <= MAX_USAGE_FOR_SMALL_QUEUE && !isCheaperByAge()) {
+            List<SampledValue> small = candidates.stream()
+                    .filter(sampled ->
+                            sampled.isOnProbation() && sampled.value().kind().isEvictable())
+                    .toList();
+            if (usage.shareOf(small, sampled -> true) > SMALL_QUEUE_SHARE) {
+                return new Victims(excessOf(small), order, true);
+            }
+        }
+        return new Victims(excessOf(candidates), order, false);
     }
 
-    private static double excess(double used) {
-        return 1 - LOW_WATERMARK / used;
+    private boolean isCheaperByAge() {
+        List<SampledValue> oldest = candidates.subList(0, (int) Math.ceil(SMALL_QUEUE_SHARE * candidates.size()));
+        return policy.isForAllKeys()
+                && (size.evictionTombstones()
+                                > MAX_EVICTION_TOMBSTONES_PER_VALUE
+                                        * size.total().entries()
+                        || areNearlyAll(oldest, SampledValue::isOnProbation));
+    }
+
+    /** Returns the first values, so that evicting the unused ones reaches the target. */
+    private List<SampledValue> excessOf(List<SampledValue> ordered) {
+        double target = Math.max(TARGET_USAGE, MIN_REST * usage.used());
+        double withRenewals = usage.used();
+        double withoutRenewals = usage.used();
+        int count = 0;
+        for (SampledValue sampled : ordered) {
+            double share = sampled.weight() * usage.shareOf(sampled.value());
+            boolean isNeeded = count == 0 || withoutRenewals > Math.max(1, target) + ROUNDING_ERROR;
+            if (withRenewals <= target || (!isNeeded && withoutRenewals - share < target - MAX_SHORTFALL)) {
+                break;
+            }
+            withRenewals -= sampled.isUsed() ? 0 : share;
+            withoutRenewals -= share;
+            count++;
+        }
+        return ordered.subList(0, count);
+    }
+
+    /** Returns whether a range tombstone can evict the victims, without many other values of the cutoff's timestamp. */
+    boolean allowsRangeTombstone(Victims victims) {
+        return policy.isForAllKeys()
+                && !victims.isSmallQueue()
+                && usage.shareOf(
+                                candidates,
+                                sampled -> sampled.value().timestamp()
+                                                == victims.cutoff().timestamp()
+                                        && !victims.isUpToCutoff(sampled.value()))
+                        <= MAX_SHORTFALL / 2;
+    }
+
+    /** Returns whether nearly all victims are in S3-FIFO's main queue, because they have been used since insertion. */
+    boolean areInMainQueue(Victims victims) {
+        return policy.isFrequencyBased() && areNearlyAll(victims.sample(), sampled -> !sampled.isOnProbation());
+    }
+
+    private static boolean areNearlyAll(List<SampledValue> values, Predicate<SampledValue> filter) {
+        return values.stream().filter(filter).count() >= NEARLY_ALL * values.size();
     }
 }

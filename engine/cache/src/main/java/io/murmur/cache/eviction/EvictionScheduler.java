@@ -1,54 +1,52 @@
 package io.murmur.cache.eviction;
 
+import com.google.common.collect.Comparators;
+import io.murmur.cache.size.CacheSize;
+import io.murmur.cache.size.ShardSizes;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.Timers;
 import io.murmur.model.CacheSettings;
-import io.murmur.model.Slots;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a {@link ShardSample} about once per second, and lets each {@link BoundedCache} evict its excess.
- * {@link SizeLimitShares} determines this shard's part of each size limit. Confined to the shard's thread.
+ * Measures the caches with a size limit, and lets each {@link BoundedCache} evict its excess. Confined to the shard's
+ * thread.
  */
-final class EvictionScheduler {
+final class EvictionScheduler implements CellObserver {
 
-    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
+    /** The interval between checks while values are written or evicted. */
+    private static final Duration BUSY_INTERVAL = Duration.ofMillis(50);
 
-    /**
-     * Sampling interval while values are evicted individually. It is shorter because only sampled values can be evicted
-     * that way.
-     */
-    private static final Duration SHORT_SAMPLE_INTERVAL = Duration.ofMillis(200);
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(1);
 
-    /** Minimum pause after a sample, as a multiple of the time that sampling took. */
+    /** Minimum pause after a check, as a multiple of the time that it took. */
     private static final int PAUSE_FACTOR = 20;
-
-    /** Pause factor while a cache is {@linkplain BoundedCache#isBehind behind}. */
-    private static final int SHORT_PAUSE_FACTOR = 4;
-
-    /** Target number of cells per sample. */
-    private static final int SAMPLE_SIZE = 4096;
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final Evictor evictor;
     private final QuorumShard quorum;
     private final HitCounters counters;
-    private final SizeLimitShares shares;
-    private final Map<String, BoundedCache> caches = new TreeMap<>();
-    private final LargeRoots largeRoots;
-    private boolean isRunning;
-    private long lastSampleNanos;
+    private final ShardSizes sizes;
+    private final Map<String, BoundedCache> caches = new LinkedHashMap<>();
 
-    /** Slot at which the next sample starts, or empty for a random slot. */
-    private OptionalInt crowdedSlot = OptionalInt.empty();
+    private Timers.@Nullable Timer timer;
+    private boolean isBusy;
+    private long lastCheckNanos;
+    private Duration minPause = Duration.ZERO;
+
+    /** Until this time, checks are frequent without writes, because those of other shards cause evictions in this one. */
+    private long busyUntilNanos;
 
     EvictionScheduler(
             QuorumEnvironment environment,
@@ -56,29 +54,33 @@ final class EvictionScheduler {
             Evictor evictor,
             QuorumShard quorum,
             HitCounters counters,
-            SizeLimitShares shares) {
+            ShardSizes sizes) {
         this.environment = environment;
         this.settings = settings;
         this.evictor = evictor;
         this.quorum = quorum;
         this.counters = counters;
-        this.shares = shares;
-        this.largeRoots =
-                new LargeRoots(environment.storage(), environment.clock(), caches::containsKey, evictor::isPinned);
+        this.sizes = sizes;
+        this.busyUntilNanos = environment.clock().monotonicNanos();
     }
 
-    LargeRoots largeRoots() {
-        return largeRoots;
-    }
-
-    /** Applies the current size limits, and starts sampling if any cache has one. */
+    /** Applies the current size limits. */
     void sizeLimitsChanged() {
         for (CacheSettings cache : settings.caches().all()) {
             BoundedCache known = caches.get(cache.name());
             if (known == null && settings.caches().isBounded(cache)) {
-                caches.put(cache.name(), new BoundedCache(cache, environment, evictor));
+                BoundedCache added = new BoundedCache(
+                        cache,
+                        environment,
+                        evictor,
+                        new RangeEviction(environment, evictor, new SafeCutoffs(environment, quorum)),
+                        new IndividualEviction(environment, sizes, evictor, settings.shards()));
+                caches.put(cache.name(), added);
+                added.measure(sizes);
             } else if (known != null && !known.settings().equals(cache)) {
                 known.updateSettings(cache);
+                // The other shards must not see the previous policy's unevictable values.
+                known.measure(sizes);
                 quorum.setFull(cache.name(), false);
             }
         }
@@ -90,117 +92,109 @@ final class EvictionScheduler {
             }
             return !isBounded;
         });
-        shares.retain(caches.keySet());
         counters.retain(settings.caches().names(), caches.keySet());
-        if (!isRunning && !caches.isEmpty()) {
-            isRunning = true;
-            environment.timers().after(SAMPLE_INTERVAL, this::sample);
-        }
+        schedule(true);
     }
 
-    /** Returns the latest estimates for the caches that have a size limit. */
+    /** Returns the latest measurements of the caches that have a size limit. */
     Map<String, CacheUsage> usageByCache() {
         return caches.values().stream()
                 .collect(Collectors.toMap(cache -> cache.settings().name(), BoundedCache::usage));
     }
 
-    private void sample() {
-        if (caches.isEmpty()) {
-            isRunning = false;
-            return;
-        }
-        Ring ring = environment.ring().current();
-        long startNanos = environment.clock().monotonicNanos();
-        ShardSample.take(
-                environment.storage(),
-                environment.clock(),
-                task -> environment.timers().after(Duration.ZERO, task),
-                ring,
-                partition -> isLocal(ring, partition),
-                caches::containsKey,
-                evictor::isPinned,
-                new ShardSample.Extent(
-                        crowdedSlot.orElseGet(() -> environment.random().nextInt(Slots.COUNT)),
-                        SAMPLE_SIZE,
-                        Long.MAX_VALUE),
-                found -> {
-                    crowdedSlot = found == null ? OptionalInt.empty() : found.crowdedSlot();
-                    if (found != null) {
-                        largeRoots.measure(found, large -> enforceLimits(found, large, startNanos, partitions(ring)));
-                    }
-                    long tookNanos = environment.clock().monotonicNanos() - startNanos;
-                    // Use the shorter of the last two sampling times, so that one stalled sample does not cause a long
-                    // pause.
-                    environment.timers().after(pause(Math.min(tookNanos, lastSampleNanos)), this::sample);
-                    lastSampleNanos = tookNanos;
-                });
+    @Override
+    public void changed(Key key, @Nullable Cell previous, Cell current) {
+        overwritten(key, current, true);
     }
 
-    private Duration pause(long tookNanos) {
-        int pauseFactor = caches.values().stream().anyMatch(BoundedCache::isBehind) ? SHORT_PAUSE_FACTOR : PAUSE_FACTOR;
-        Duration minPause = caches.values().stream().anyMatch(BoundedCache::isEvictingIndividually)
-                ? SHORT_SAMPLE_INTERVAL
-                : SAMPLE_INTERVAL;
-        return Duration.ofNanos(Math.max(pauseFactor * tookNanos, minPause.toNanos()));
-    }
-
-    private boolean isLocal(Ring ring, int partition) {
-        return settings.handlesPartition(partition) && ring.isOwner(environment.self(), partition, ring.replicas());
-    }
-
-    /**
-     * Partition counts.
-     *
-     * @param local partitions that this shard coordinates and this node owns
-     * @param ofNode partitions that this node owns
-     * @param ofShard partitions that this shard coordinates
-     */
-    private record Partitions(int local, int ofNode, int ofShard) {
-
-        /** Returns this shard's fraction of the node's partitions. */
-        double part() {
-            return local == 0 ? 0 : (double) local / ofNode;
-        }
-
-        /** Returns the ratio of keys read through this shard to keys stored by it. */
-        double readRatio() {
-            return local == 0 ? 1 : (double) ofShard / local;
+    @Override
+    public void overwritten(Key key, Cell written, boolean isVisible) {
+        BoundedCache cache = caches.get(key.cache());
+        if (cache != null) {
+            cache.onWritten(key, written);
+            schedule(true);
         }
     }
 
-    private Partitions partitions(Ring ring) {
-        int local = 0;
-        int ofNode = 0;
-        int ofShard = 0;
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            local += isLocal(ring, partition) ? 1 : 0;
-            ofNode += ring.isOwner(environment.self(), partition, ring.replicas()) ? 1 : 0;
-            ofShard += settings.handlesPartition(partition) ? 1 : 0;
-        }
-        return new Partitions(local, ofNode, ofShard);
+    @Override
+    public void changed(int firstSlot, int lastSlot) {
+        schedule(true);
     }
 
-    private void enforceLimits(
-            ShardSample.Result found, List<ShardSample.Value> large, long sampledNanos, Partitions partitions) {
-        caches.values().forEach(cache -> cache.measure(found, large));
-        double pinned =
-                caches.values().stream().mapToDouble(BoundedCache::pinnedBytes).sum();
-        double all = caches.values().stream().mapToDouble(BoundedCache::bytes).sum();
-        long maxBytes = settings.caches().maxBytes();
-        SizeLimitShares.Claim ofNode = new SizeLimitShares.Claim(partitions.part(), all / maxBytes, pinned / maxBytes);
-        double capacity = maxBytes * shares.claim(SizeLimitShares.NODE_LIMIT, settings.shard(), ofNode);
-        // Unevictable values count against the node's limit first. Evictable values share the remainder.
-        double rest = Math.max(1, capacity - pinned);
-        caches.forEach((name, cache) -> {
-            double share = shares.claim(name, settings.shard(), cache.claim(partitions.part()));
-            BoundedCache.NodeUsage node =
-                    new BoundedCache.NodeUsage(share, pinned / capacity, rest, (all - pinned) / rest);
-            if (cache.entries() > 0) {
-                double usedByAll = Math.max(shares.used(name), shares.used(SizeLimitShares.NODE_LIMIT));
-                counters.setCapacity(name, cache.entries() / usedByAll * partitions.readRatio());
+    /** Schedules the next check, unless one is due soon. */
+    private void schedule(boolean isSoon) {
+        if (!isBusy && !caches.isEmpty()) {
+            if (timer != null) {
+                timer.cancel();
             }
-            quorum.setFull(name, cache.isFull(node));
-            cache.evict(found, sampledNanos, node);
-        });
+            isBusy = isSoon;
+            timer = environment
+                    .timers()
+                    .after(Comparators.max(minPause, isSoon ? BUSY_INTERVAL : IDLE_INTERVAL), this::check);
+        }
+    }
+
+    private void check() {
+        long startNanos = environment.clock().monotonicNanos();
+        isBusy = false;
+        if (enforceLimits()) {
+            busyUntilNanos = startNanos + IDLE_INTERVAL.toNanos();
+        }
+        long tookNanos = environment.clock().monotonicNanos() - startNanos;
+        // Use the shorter of the last two checks, so that one stall does not cause a long pause.
+        minPause = Duration.ofNanos(PAUSE_FACTOR * Math.min(tookNanos, lastCheckNanos));
+        lastCheckNanos = tookNanos;
+        schedule(startNanos - busyUntilNanos < 0);
+    }
+
+    /** Returns whether any cache has values to evict, or rejects writes. */
+    private boolean enforceLimits() {
+        Map<BoundedCache, CacheSize> measured = new LinkedHashMap<>();
+        double unevictableBytes = 0;
+        double evictableBytes = 0;
+        for (BoundedCache cache : caches.values()) {
+            cache.measure(sizes);
+            CacheSize size = sizes.ofNode(cache.settings().name());
+            measured.put(cache, size);
+            unevictableBytes += size.unevictable().bytes();
+            evictableBytes += size.evictableBytes();
+        }
+        long maxBytes = settings.caches().maxBytes();
+        BoundedCache.NodeUsage node = new BoundedCache.NodeUsage(maxBytes - unevictableBytes, evictableBytes);
+        double readRatio = readRatio();
+        boolean isAnyOverLimit = false;
+        for (Map.Entry<BoundedCache, CacheSize> entry : measured.entrySet()) {
+            BoundedCache cache = entry.getKey();
+            CacheSize size = entry.getValue();
+            String name = cache.settings().name();
+            double used = Math.max(
+                    size.total().shareOf(cache.settings().sizeLimit()), (unevictableBytes + evictableBytes) / maxBytes);
+            if (cache.entries() > 0) {
+                counters.setCapacity(name, cache.entries() / used * readRatio);
+            }
+            if (used >= 1 && !size.isAccurate()) {
+                sizes.refine(cache.settings());
+                isAnyOverLimit = true;
+            } else {
+                isAnyOverLimit |= cache.evict(size, node);
+                quorum.setFull(name, cache.isFull(size, node));
+                isAnyOverLimit |= quorum.isFull(name);
+            }
+        }
+        return isAnyOverLimit;
+    }
+
+    /** Returns the ratio of the keys read through this shard to the keys that it stores. */
+    private double readRatio() {
+        Ring ring = environment.ring().current();
+        int coordinated = 0;
+        int stored = 0;
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            if (settings.handlesPartition(partition)) {
+                coordinated++;
+                stored += ring.isOwner(environment.self(), partition, ring.replicas()) ? 1 : 0;
+            }
+        }
+        return stored == 0 ? 1 : (double) coordinated / stored;
     }
 }

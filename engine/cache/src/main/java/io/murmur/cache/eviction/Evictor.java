@@ -1,6 +1,6 @@
 package io.murmur.cache.eviction;
 
-import io.murmur.cache.eviction.ShardSample.Value;
+import io.murmur.cache.size.UnusedQueues;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
@@ -13,22 +13,17 @@ import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
-import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * values of the partition that are not newer. It behaves like an unacknowledged deletion: a read finds the newest value
  * or none, never an older one, and replicas that miss the range tombstone get it from the others. Used values are first
  * renewed by an atomic operation that changes only their version, so they are newer than the range tombstone (CLOCK:
- * Corbató 1968). So are {@linkplain PinnedCells pinned} cells, without exception ({@link PinnedRenewals}).
+ * Corbató 1968). {@link SafeCutoffs} protects
+ * {@linkplain PinnedCells pinned} cells.
  *
  * <p><b>Individually.</b> An atomic operation replaces the value with an {@linkplain Cell#evictionTombstoneExpiry
  * eviction tombstone}, unless the key has been overwritten.
@@ -58,9 +54,6 @@ final class Evictor {
      * next read to the other replicas, whose counts the renewal has reset.
      */
     private static final int MAX_USES_AFTER_RENEWAL = AccessCounters.MAX_USES - 2;
-
-    /** Younger values are not evicted by age, because they may still be in flight to other replicas. */
-    private static final long MIN_AGE_MILLIS = 2_000;
 
     private final QuorumEnvironment environment;
     private final QuorumSettings settings;
@@ -86,15 +79,20 @@ final class Evictor {
         for (int partition = 0; partition < ring.partitions(); partition++) {
             if (settings.handlesPartition(partition) && mayEvictIn(ring, partition)) {
                 int firstSlot = ring.firstSlot(partition);
-                ReplicaPlan plan = quorum.plans().plan(firstSlot, cache);
-                if (plan.self() >= 0
-                        && (inAllPartitions
-                                || Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self())) {
+                if (inAllPartitions
+                        ? quorum.plans().plan(firstSlot, cache).self() >= 0
+                        : isFirstReplica(cache, firstSlot)) {
                     slots.set(firstSlot, firstSlot + ring.slotsPerPartition());
                 }
             }
         }
         return slots;
+    }
+
+    /** Returns whether this node is the first live replica of a slot, which may belong to any shard. */
+    boolean isFirstReplica(CacheSettings cache, int slot) {
+        ReplicaPlan plan = quorum.plans().plan(slot, cache);
+        return Integer.numberOfTrailingZeros(quorum.plans().alive(plan)) == plan.self();
     }
 
     /** Eviction continues while a replication factor changes, because that moves every partition. */
@@ -103,54 +101,20 @@ final class Evictor {
     }
 
     /** Returns whether no policy may evict a value. */
-    boolean isPinned(Cell.Live value) {
+    private boolean isPinned(Cell.Live value) {
         return PinnedCells.isPinned(value)
                 && !unusedQueues.contains(value, environment.clock().wallMillis());
     }
 
-    /** Returns the slots of those partitions in which an eviction by age needs a listing that too few replicas can serve. */
-    BitSet unavailableSlots(CacheSettings cache, SafeCutoffs safeCutoffs, long upToTimestamp, BitSet slots) {
-        BitSet unavailable = new BitSet();
-        for (int partition : partitionsOf(slots)) {
-            if (needsListing(partition, safeCutoffs, upToTimestamp) && !canList(cache, partition)) {
-                addPartition(environment.ring().current().firstSlot(partition), unavailable);
-            }
-        }
-
-        return unavailable;
-    }
-
-    private static boolean needsListing(int partition, SafeCutoffs safeCutoffs, long upToTimestamp) {
-        return !safeCutoffs.isSafe(partition, upToTimestamp);
-    }
-
-    /** Returns whether enough replicas are alive to find all pinned cells of a partition. */
-    private boolean canList(CacheSettings cache, int partition) {
-        ReplicaPlan plan = quorum.plans().plan(environment.ring().current().firstSlot(partition), cache);
-        return QuorumRule.intersectingAllMajorities(plan).isMetBy(quorum.plans().alive(plan), plan);
-    }
-
-    /** Returns the highest timestamp that an eviction by age may hide now. */
-    long maxCutoff() {
-        return Version.before(environment.clock().wallMillis() - MIN_AGE_MILLIS).timestamp();
-    }
-
-    private List<Integer> partitionsOf(BitSet slots) {
-        Ring ring = environment.ring().current();
-        return ring.partitionsOf(SlotSet.of(slots), ring.partitions());
-    }
-
     /**
-     * Evicts all values up to a timestamp, except pinned ones, from the partitions that contain any of the slots. Skips a
-     * partition if its pinned cells cannot be renewed, or the cache's settings have changed.
+     * Evicts all values up to a timestamp from the partitions of some slots, unless the cache's settings have changed.
      *
-     * @param callback receives the slots of the partitions that were not skipped
+     * @return the slots of the partitions that got a range tombstone
      */
-    void evictByAge(
-            CacheSettings cache, SafeCutoffs safeCutoffs, long upToTimestamp, BitSet slots, Consumer<BitSet> callback) {
+    BitSet writeRangeTombstones(CacheSettings cache, long upToTimestamp, BitSet slots) {
+        Ring ring = environment.ring().current();
         BitSet evicted = new BitSet();
-        IntConsumer evictPartition = partition -> {
-            Ring ring = environment.ring().current();
+        for (int partition : ring.partitionsOf(SlotSet.of(slots), ring.partitions())) {
             if (mayEvictIn(ring, partition) && cache.equals(settings.caches().get(cache.name()))) {
                 int firstSlot = ring.firstSlot(partition);
                 quorum.writeUnacknowledged(
@@ -159,74 +123,12 @@ final class Evictor {
                         quorum.plans().plan(firstSlot, cache));
                 addPartition(firstSlot, evicted);
             }
-        };
-        List<Integer> unsafe = new ArrayList<>();
-        for (int partition : partitionsOf(slots)) {
-            if (needsListing(partition, safeCutoffs, upToTimestamp)) {
-                unsafe.add(partition);
-            } else {
-                evictPartition.accept(partition);
-            }
         }
-
-        // One listing serves all evictions until the cutoff has moved halfway to the present.
-        long fence = upToTimestamp + Math.max(0, maxCutoff() - upToTimestamp) / 2;
-        new PinnedRenewals(
-                        environment,
-                        quorum,
-                        cache.name(),
-                        safeCutoffs,
-                        fence,
-                        (key, done) -> renewPinned(cache, key, fence, done),
-                        evictPartition,
-                        () -> callback.accept(evicted))
-                .start(unsafe);
-    }
-
-    /**
-     * Raises the safe cutoffs almost to the present, in all owned partitions without pinned cells. If replicas then become
-     * unreachable, eviction by age can continue until all present values are gone.
-     */
-    void fenceInAdvance(CacheSettings cache, SafeCutoffs safeCutoffs, Runnable onEnd) {
-        long fence = maxCutoff();
-        new PinnedRenewals(
-                        environment,
-                        quorum,
-                        cache.name(),
-                        safeCutoffs,
-                        fence,
-                        (key, done) -> done.accept(EvictionResult.FAILED),
-                        partition -> {},
-                        onEnd)
-                .start(partitionsOf(slots(cache, true)).stream()
-                        .filter(partition -> needsListing(partition, safeCutoffs, fence) && canList(cache, partition))
-                        .toList());
-    }
-
-    /**
-     * Evicts individual values.
-     *
-     * @param isStillChosen checked just before each eviction, which may be long after the value was chosen
-     * @param callback receives the number of evicted values
-     */
-    void evictEach(List<Value> values, Predicate<Value> isStillChosen, IntConsumer callback) {
-        new ThrottledBatch<>(
-                        environment.timers(),
-                        values,
-                        () -> Integer.MAX_VALUE,
-                        (value, done) -> {
-                            if (isStillChosen.test(value)) {
-                                evict(value.key(), value.timestamp(), done);
-                            } else {
-                                done.accept(EvictionResult.UNCHANGED);
-                            }
-                        },
-                        callback)
-                .start();
+        return evicted;
     }
 
     /** Evicts a key's value if its version still has the given timestamp. */
-    private void evict(Key key, long timestamp, Consumer<EvictionResult> callback) {
+    void evict(Key key, long timestamp, Consumer<EvictionResult> callback) {
         CacheSettings cache = settings.caches().get(key.cache());
         if (cache == null) {
             callback.accept(EvictionResult.FAILED);
@@ -235,7 +137,7 @@ final class Evictor {
         ReplicaPlan plan = quorum.plans().plan(key, cache.replicas());
         Consistency level = quorum.plans().rewriteLevel(plan);
         boolean seesAllRegions = levelOfAllRegions(plan) != null;
-        if (!seesAllRegions && cache.sizeLimit().eviction().isAccessBased()) {
+        if (!seesAllRegions && cache.sizeLimit().eviction().isForAllKeys()) {
             // Eviction by age is impossible now, so each region must be able to evict on its own.
             level = quorum.plans().isAvailable(plan, level) ? level : Consistency.LOCAL_SERIAL;
         }
@@ -289,6 +191,10 @@ final class Evictor {
             boolean isMainQueue,
             IntSupplier limit,
             Consumer<Renewals> callback) {
+        if (slots.isEmpty() || limit.getAsInt() == 0) {
+            callback.accept(new Renewals(0, new BitSet()));
+            return;
+        }
         environment.storage().uses().find(cache.name(), upToTimestamp, MAX_RENEWAL_CANDIDATES, found -> {
             List<AccessCounters.AccessCount> candidates = found.stream()
                     .filter(used -> slots.get(used.key().slot()) && evictionsToSurvive(used, isMainQueue) > 0)
@@ -313,15 +219,6 @@ final class Evictor {
         });
     }
 
-    /** Returns all slots of the partitions that contain the given ones, because a range tombstone covers them all. */
-    BitSet wholePartitionsOf(int[] slots) {
-        BitSet whole = new BitSet();
-        for (int slot : slots) {
-            addPartition(slot, whole);
-        }
-        return whole;
-    }
-
     private void addPartition(int slot, BitSet slots) {
         Ring ring = environment.ring().current();
         int firstSlot = ring.firstSlot(ring.partitionOf(slot));
@@ -336,7 +233,8 @@ final class Evictor {
         return used.uses() - (isMainQueue && !used.isPromoted() ? 1 : 0);
     }
 
-    private void renew(
+    /** Renews a value unless it is newer than a timestamp, and counts that as one of the evictions that it survives. */
+    void renew(
             CacheSettings cache,
             Key key,
             long upToTimestamp,
@@ -373,49 +271,6 @@ final class Evictor {
         public boolean isRewrite() {
             return true;
         }
-    }
-
-    /** Rewrites a key whatever it holds, which supersedes any write in flight. Returns whether it is an unused queue. */
-    private record PinnedRenewal(UnusedQueues unusedQueues) implements UpdateFunction<Boolean> {
-
-        @Override
-        public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
-            return current == null
-                    ? new Update.Keep<>(false)
-                    : new Update.Put<>(
-                            current.value(), current.expiresAtMillis(), unusedQueues.contains(current, wallMillis));
-        }
-
-        @Override
-        public boolean isRewrite() {
-            return true;
-        }
-
-        @Override
-        public boolean isFence() {
-            return true;
-        }
-    }
-
-    /** Gives a key a version above {@code cutoff}, and then evicts it if it is an unused queue. */
-    private void renewPinned(CacheSettings cache, Key key, long cutoff, Consumer<EvictionResult> callback) {
-        Consistency level = levelOfAllRegions(quorum.plans().plan(key, cache.replicas()));
-        if (level == null) {
-            callback.accept(EvictionResult.FAILED);
-            return;
-        }
-        quorum.updateInBackground(key, level, new PinnedRenewal(unusedQueues), outcome -> {
-            // The renewal may have joined a batch whose ballot was prepared long ago.
-            if (!(outcome instanceof CasOutcome.Done<Boolean> done)
-                    || done.version() == null
-                    || done.version().timestamp() <= cutoff) {
-                callback.accept(EvictionResult.FAILED);
-            } else if (done.result()) {
-                evict(key, done.version().timestamp(), ignored -> callback.accept(EvictionResult.CHANGED));
-            } else {
-                callback.accept(EvictionResult.CHANGED);
-            }
-        });
     }
 
     /** Returns the level at which an atomic operation sees the changes of every region, or null if one is unreachable. */

@@ -1,5 +1,7 @@
 package io.murmur.cache.eviction;
 
+import io.murmur.cache.size.ShardSizes;
+import io.murmur.cache.size.UnusedQueues;
 import io.murmur.cluster.CellObserver;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -24,14 +26,12 @@ public final class ShardEviction implements AccessListener {
 
     /**
      * Creates the eviction components of a shard. Eviction starts with {@link #cachesChanged}.
-     *
-     * @param shares the same instance for all shards of the node
      */
     public ShardEviction(
             QuorumEnvironment environment,
             QuorumSettings settings,
             QuorumShard quorum,
-            SizeLimitShares shares,
+            ShardSizes sizes,
             UnusedQueues unusedQueues) {
         this.accessReporter = new AccessReporter(environment, settings, quorum.plans());
         this.scheduler = new EvictionScheduler(
@@ -40,7 +40,7 @@ public final class ShardEviction implements AccessListener {
                 new Evictor(environment, settings, quorum, unusedQueues),
                 quorum,
                 counters,
-                shares);
+                sizes);
     }
 
     /** Switches to the current cache definitions and their size limits. */
@@ -48,9 +48,9 @@ public final class ShardEviction implements AccessListener {
         scheduler.sizeLimitsChanged();
     }
 
-    /** Returns the observer of the shard's storage that finds large collections. */
-    public CellObserver largeRoots() {
-        return scheduler.largeRoots();
+    /** Returns the observer that must be registered with the shard's storage. */
+    public CellObserver observer() {
+        return scheduler;
     }
 
     /** Returns the usage of each cache that has been accessed or has a size limit. */

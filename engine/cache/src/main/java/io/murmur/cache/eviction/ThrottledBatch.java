@@ -13,7 +13,7 @@ import java.util.function.IntSupplier;
 final class ThrottledBatch<T> {
 
     /** Maximum concurrent atomic operations per eviction. */
-    private static final int MAX_IN_FLIGHT = 32;
+    private static final int MAX_IN_FLIGHT = 128;
 
     private final Timers timers;
     private final ListIterator<T> remaining;

@@ -1,8 +1,8 @@
 /**
  * Keeps caches within their size limits. {@link io.murmur.cache.eviction.ShardEviction} assembles the parts for one
- * shard. {@code EvictionScheduler} periodically takes a {@link io.murmur.cache.eviction.ShardSample},
- * {@code BoundedCache} decides whether a cache exceeds its share of a limit, {@code EvictionChoice} selects the values,
- * and {@code Evictor} removes them from all replicas. {@code PinnedRenewals} protects queues from an eviction by age.
+ * shard. {@code EvictionScheduler} checks the sizes, {@code BoundedCache} decides when and where to evict, and
+ * {@code EvictionChoice} selects the victims. {@code RangeEviction} and {@code IndividualEviction} remove them from all
+ * replicas through {@code Evictor}. {@code SafeCutoffs} keeps range tombstones away from queues.
  * {@code HitRatioForecast} estimates the hit ratio with other limits.
  */
 @NullMarked

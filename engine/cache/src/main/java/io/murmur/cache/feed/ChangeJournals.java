@@ -61,7 +61,7 @@ public final class ChangeJournals {
         }
         if (request.failsIfEvictable()
                 && environment.caches().isBounded(settings)
-                && settings.sizeLimit().eviction().isAccessBased()) {
+                && settings.sizeLimit().eviction().isForAllKeys()) {
             callback.accept(new ClientReply.Failed(new Failure.BadRequest("cache '" + cache
                     + "' may evict a value before it is written behind; set its eviction to written or none")));
             return;

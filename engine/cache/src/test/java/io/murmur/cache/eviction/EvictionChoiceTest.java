@@ -2,79 +2,128 @@ package io.murmur.cache.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cache.eviction.ShardSample.Value;
+import io.murmur.cache.size.Amount;
+import io.murmur.cache.size.CacheSize;
+import io.murmur.cache.size.SampledValue;
+import io.murmur.cache.size.ValueMetadata;
+import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
-import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Uses 1,000 values with timestamps 0 to 999. Values with odd timestamps expire, the newest first. */
 class EvictionChoiceTest {
 
-    private static final List<Value> VALUES = IntStream.range(0, 1000)
-            .mapToObj(i -> new Value(Key.of("cache", "key-" + i), i, 100, i % 2 == 0 ? Cell.NEVER : 90_000 - i, false))
-            .toList();
+    /** A limit for 990 of the values, of which an eviction leaves 970. */
+    private static final long MAX_BYTES = 99_000;
 
-    /** At this usage the excess is slightly more than 45 values. */
-    private static final double USED = 0.995;
+    private IntToLongFunction bytes = index -> 100;
+    private IntToLongFunction timestamp = index -> index;
+    private IntPredicate isUsed = index -> false;
+    private int firstOnProbation = 700;
+    private int evictionTombstones;
+    private long maxBytes = MAX_BYTES;
+    private long wallMillis;
 
-    private static EvictionChoice choice(Eviction eviction, int evictionTombstones, int firstOnProbation) {
-        return EvictionChoice.of(
-                eviction,
-                new EvictionChoice.Sample(VALUES, evictionTombstones, true, 0, Value::bytes),
-                USED,
-                value -> value.timestamp() >= firstOnProbation);
+    private EvictionChoice choice(Eviction policy) {
+        List<SampledValue> sample = IntStream.range(0, 1000)
+                .mapToObj(i -> new SampledValue(
+                        null,
+                        new ValueMetadata(
+                                i,
+                                i,
+                                KeyKind.ENTRY,
+                                timestamp.applyAsLong(i),
+                                bytes.applyAsLong(i),
+                                i % 2 == 0 ? Cell.NEVER : 90_000 - i,
+                                false),
+                        1,
+                        isUsed.test(i),
+                        i >= firstOnProbation))
+                .toList();
+        CacheSize size =
+                new CacheSize(sample, Amount.of(sample, sampled -> true), Amount.ZERO, evictionTombstones, true);
+        return new EvictionChoice(
+                policy, size, LimitUsage.of(size, new CacheSizeLimit(maxBytes, Long.MAX_VALUE, policy), 0), wallMillis);
+    }
+
+    private List<Integer> victims(Eviction policy) {
+        return choice(policy).victims().sample().stream()
+                .map(sampled -> sampled.value().slot())
+                .toList();
+    }
+
+    private boolean allowsRangeTombstone(Eviction policy) {
+        return choice(policy).allowsRangeTombstone(choice(policy).victims());
     }
 
     @Test
     void evictsUnreadValuesBeforeOlderReadValues() {
-        assertThat(choice(Eviction.LFU, 0, 700)).isEqualTo(new EvictionChoice(VALUES.subList(700, 746), 0));
+        assertThat(victims(Eviction.LFU)).startsWith(700).endsWith(729).hasSize(30);
+        assertThat(allowsRangeTombstone(Eviction.LFU)).isFalse();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "short small queue, 910, 0, 99000",
+        "no reads, 5, 0, 99000",
+        "many eviction tombstones, 700, 2001, 99000",
+        "far over the limit, 700, 0, 90000"
+    })
+    void s3FifoEvictsByAge(String reason, int first, int tombstones, long limit) {
+        firstOnProbation = first;
+        evictionTombstones = tombstones;
+        maxBytes = limit;
+        assertThat(victims(Eviction.LFU)).as(reason).startsWith(0).isEqualTo(victims(Eviction.LRU));
+        assertThat(allowsRangeTombstone(Eviction.LFU)).isTrue();
     }
 
     @Test
-    void keepsSmallQueueAtTenPercentAndEvictsRestByAge() {
-        EvictionChoice choice = choice(Eviction.LFU, 0, 890);
-
-        assertThat(choice.singles()).isEqualTo(VALUES.subList(890, 900));
-        assertThat(choice.shareByAge()).isBetween(0.035, 0.036);
+    void selectsMoreVictimsForUsedOnesButLeavesNinetyPercent() {
+        isUsed = index -> index < 20;
+        assertThat(victims(Eviction.LRU)).hasSize(50);
+        isUsed = index -> true;
+        assertThat(victims(Eviction.LRU)).hasSizeBetween(108, 109);
     }
 
     @Test
-    void evictsOnlyByAgeWithoutReadsOrWithManyEvictionTombstones() {
-        EvictionChoice byAge = choice(Eviction.LRU, 0, 700);
-
-        assertThat(byAge.singles()).isEmpty();
-        assertThat(byAge.shareByAge()).isBetween(0.045, 0.046);
-        assertThat(choice(Eviction.LFU, 0, 5)).isEqualTo(byAge);
-        assertThat(choice(Eviction.LFU, 2001, 700)).isEqualTo(byAge);
+    void sparesLargeValueOnceTheCacheIsWithinItsLimit() {
+        bytes = index -> index == 15 ? 30_100 : 100;
+        maxBytes += 30_000;
+        assertThat(victims(Eviction.LRU)).endsWith(14);
     }
 
     @Test
-    void evictsByAgeWhenSampleIsInsufficient() {
-        EvictionChoice.Sample part = new EvictionChoice.Sample(VALUES, 0, false, 0, Value::bytes);
+    void evictsIndividuallyIfManyValuesShareTheCutoffsTimestamp() {
+        timestamp = index -> index / 500;
+        assertThat(victims(Eviction.LRU)).hasSize(30);
+        assertThat(allowsRangeTombstone(Eviction.LRU)).isFalse();
+    }
 
-        assertThat(EvictionChoice.of(Eviction.LFU, part, 1.1, value -> value.timestamp() >= 500)
-                        .shareByAge())
-                .isBetween(0.13, 0.14);
+    @ParameterizedTest
+    @EnumSource(names = {"VOLATILE_LFU", "VOLATILE_LRU", "VOLATILE_RANDOM", "TTL", "WRITTEN"})
+    void volatilePolicyEvictsOnlyValuesWithTtl(Eviction policy) {
+        assertThat(victims(policy)).hasSize(30).allMatch(index -> index % 2 == 1);
+        assertThat(allowsRangeTombstone(policy)).isFalse();
     }
 
     @Test
     void ttlPolicyEvictsEarliestExpiryFirst() {
-        List<Value> soonest =
-                IntStream.range(0, 46).mapToObj(i -> VALUES.get(999 - 2 * i)).toList();
-
-        assertThat(choice(Eviction.TTL, 0, 0)).isEqualTo(new EvictionChoice(soonest, 0));
-        assertThat(choice(Eviction.NONE, 0, 0)).isEqualTo(new EvictionChoice(List.of(), 0));
+        assertThat(victims(Eviction.TTL)).startsWith(999, 997).endsWith(941);
+        assertThat(victims(Eviction.NONE)).isEmpty();
     }
 
     @Test
     void evictsNearlyExpiredValuesLast() {
-        EvictionChoice.Sample later = new EvictionChoice.Sample(VALUES, 0, true, 79_100, Value::bytes);
-
-        assertThat(EvictionChoice.of(Eviction.TTL, later, USED, value -> true).singles())
-                .startsWith(VALUES.get(899))
-                .doesNotContain(VALUES.get(999));
+        wallMillis = 79_100;
+        assertThat(victims(Eviction.TTL)).startsWith(899).doesNotContain(999);
     }
 }

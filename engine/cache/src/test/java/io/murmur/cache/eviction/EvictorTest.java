@@ -14,6 +14,7 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.TypedValue;
@@ -30,12 +31,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests eviction on node 1, which stores twice the size limit of a cache replicated on nodes 1, 2 and 3. */
 class EvictorTest {
 
-    private static final Duration TWO_SAMPLES = Duration.ofMillis(2_500);
+    private static final Duration SEVERAL_CHECKS = Duration.ofMillis(2_500);
+    private static final Duration FIRST_CHECK = Duration.ofMillis(51);
     private static final int VALUES = 4;
 
     private final CacheBench bench = new CacheBench(
@@ -73,7 +76,7 @@ class EvictorTest {
         bench.storage.isInMemory = true;
         bench.adopt(bench.ring);
         bench.sent.clear();
-        bench.advance(TWO_SAMPLES);
+        bench.advance(SEVERAL_CHECKS);
     }
 
     private List<PeerRequest.Write> marksTo(NodeId node) {
@@ -104,12 +107,12 @@ class EvictorTest {
         later.storage.held.putAll(storedCells(storeValues(SELF)));
         later.storage.isInMemory = true;
         later.adopt(later.ring);
-        later.advance(TWO_SAMPLES);
+        later.advance(SEVERAL_CHECKS);
         assertThat(later.sentTo(SECOND, PeerRequest.Write.class)).isEmpty();
 
         caches.adopt(later.ring.withCaches(List.of(small()), List.of()));
         later.adopt(later.ring);
-        later.advance(TWO_SAMPLES);
+        later.advance(SEVERAL_CHECKS);
 
         assertThat(later.sentTo(SECOND, PeerRequest.Write.class))
                 .isNotEmpty()
@@ -133,9 +136,9 @@ class EvictorTest {
             other.storage.isInMemory = true;
             other.adopt(other.ring);
 
-            other.advance(TWO_SAMPLES);
+            other.advance(SEVERAL_CHECKS);
 
-            assertThat(other.sentTo(SECOND, PeerRequest.Write.class).isEmpty()).isEqualTo(!eviction.isAccessBased());
+            assertThat(other.sentTo(SECOND, PeerRequest.Write.class).isEmpty()).isEqualTo(!eviction.isForAllKeys());
         }
     }
 
@@ -146,14 +149,40 @@ class EvictorTest {
 
     @Test
     void firstLiveReplicaEvicts() {
-        storeValues(SECOND);
+        CacheBench other = slightlyOverLimit();
+        other.advance(Duration.ofSeconds(1));
+        assertThat(other.storage.held.keySet()).noneMatch(RangeTombstone::isKey);
 
-        runEviction();
-        assertThat(marksTo(THIRD)).isEmpty();
+        int slot = other.storage.held.keySet().iterator().next().slot();
+        other.dead.add(other.ring.owners(other.ring.partitionOf(slot)).getFirst());
+        other.advance(Duration.ofSeconds(1));
+        assertThat(other.storage.held.keySet()).anyMatch(RangeTombstone::isKey);
+    }
 
-        bench.dead.add(SECOND);
-        bench.advance(Duration.ofSeconds(3));
-        assertThat(bench.storage.held.keySet()).anyMatch(RangeTombstone::isKey);
+    @Test
+    void takesOverFromFirstReplicaThatDoesNotEvict() {
+        CacheBench other = slightlyOverLimit();
+        other.advance(Duration.ofSeconds(4));
+        assertThat(other.storage.held.keySet()).anyMatch(RangeTombstone::isKey);
+    }
+
+    /** Returns a node that is the second replica of its values. */
+    private CacheBench slightlyOverLimit() {
+        CacheSettings cache =
+                small().withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, 20, CacheSizeLimit.Eviction.LRU));
+        CacheBench other = new CacheBench(
+                Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), ShardTestBench.SHARD));
+        int partition = IntStream.range(0, other.ring.partitions())
+                .filter(one -> other.ring.owners(one).get(1).equals(SELF))
+                .findFirst()
+                .orElseThrow();
+        for (int number = 1; number <= 21; number++) {
+            other.storage.held.put(
+                    Key.inSlot("small", KeyKind.ENTRY, other.ring.firstSlot(partition), "key-" + number),
+                    ShardTestBench.live(number, "value"));
+        }
+        other.adopt(other.ring);
+        return other;
     }
 
     @Test
@@ -162,6 +191,7 @@ class EvictorTest {
         bench.dead.addAll(List.of(SECOND, THIRD));
 
         runEviction();
+        bench.storage.merge(Key.of("small", "more"), ShardTestBench.live(ShardTestBench.WALL_MILLIS, "value"));
         bench.advance(Duration.ofSeconds(25));
         assertThat(bench.shard.isFull("small")).isFalse();
         bench.advance(Duration.ofSeconds(10));
@@ -170,7 +200,7 @@ class EvictorTest {
         assertThat(bench.storage.held.keySet()).noneMatch(RangeTombstone::isKey);
 
         bench.dead.clear();
-        bench.advance(TWO_SAMPLES);
+        bench.advance(SEVERAL_CHECKS);
         assertThat(bench.shard.isFull("small")).isFalse();
     }
 
@@ -207,7 +237,7 @@ class EvictorTest {
     void urgentEvictionRenewsOnlyTheMostUsedValues() {
         List<Key> keys = storeValues(SELF);
         runEviction();
-        bench.advance(TWO_SAMPLES);
+        bench.advance(SEVERAL_CHECKS);
 
         bench.storage.used.add(new AccessCounters.AccessCount(keys.get(0), 1, true));
         bench.storage.used.add(new AccessCounters.AccessCount(keys.get(1), AccessCounters.MAX_USES, true));
@@ -251,7 +281,7 @@ class EvictorTest {
      * proposes.
      */
     private Cell proposedEvictionCell(UnaryOperator<Cell.Live> held) {
-        CacheSettings cache = small().withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, 1, CacheSizeLimit.Eviction.TTL));
+        CacheSettings cache = small().withSizeLimit(new CacheSizeLimit(1, Long.MAX_VALUE, CacheSizeLimit.Eviction.TTL));
         CacheBench other = new CacheBench(
                 Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), ShardTestBench.SHARD));
         Key key = storeValues(SELF).get(0);
@@ -261,7 +291,7 @@ class EvictorTest {
                 TypedValue.string(new byte[9]));
         other.storage.held.put(key, expiring);
         other.adopt(other.ring);
-        other.advance(Duration.ofMillis(1_001));
+        other.advance(FIRST_CHECK);
         other.respond(SECOND, held.apply(expiring));
         return other.lastTo(SECOND, PeerRequest.Accept.class).cell();
     }
@@ -281,7 +311,7 @@ class EvictorTest {
         bench.storage.used.add(new AccessCounters.AccessCount(used, 3, true));
         bench.storage.isInMemory = true;
         bench.adopt(bench.ring);
-        bench.advance(Duration.ofMillis(1_001));
+        bench.advance(FIRST_CHECK);
         bench.storage.isSlow = true;
 
         for (NodeId other : List.of(SECOND, THIRD)) {
@@ -306,12 +336,15 @@ class EvictorTest {
                 Layouts.ring(1), settings -> QuorumSettings.of(Map.of("small", cache), ShardTestBench.SHARD));
         List<Key> keys = storeValues(SELF);
         alone.storage.held.putAll(storedCells(keys));
-        keys.forEach(key -> alone.storage.used.add(new AccessCounters.AccessCount(key, AccessCounters.MAX_USES, true)));
+
         alone.adopt(alone.ring);
         Key watched = keys.get(0);
         int rounds = 0;
 
         for (int second = 0; second < 12; second++) {
+            alone.storage.used.clear();
+            keys.forEach(
+                    key -> alone.storage.used.add(new AccessCounters.AccessCount(key, AccessCounters.MAX_USES, true)));
             Cell before = alone.storage.held.get(watched);
             long beforeMillis = alone.clock().wallMillis();
             alone.advance(Duration.ofSeconds(1));

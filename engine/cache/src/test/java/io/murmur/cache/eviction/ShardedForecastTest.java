@@ -3,6 +3,7 @@ package io.murmur.cache.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cache.CacheBench;
+import io.murmur.cache.size.NodeSizes;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
@@ -29,7 +30,7 @@ class ShardedForecastTest {
             .withSizeLimit(new CacheSizeLimit(Long.MAX_VALUE, 1_000, CacheSizeLimit.Eviction.LFU));
 
     private final Ring ring = Layouts.ring(1);
-    private final SizeLimitShares shares = new SizeLimitShares();
+    private final NodeSizes sizes = new NodeSizes();
     private final List<CacheBench> shards = IntStream.range(0, SHARDS)
             .mapToObj(shard -> new CacheBench(
                     ring,
@@ -37,7 +38,7 @@ class ShardedForecastTest {
                             QuorumSettings.of(Caches.of(Map.of("cache", CACHE)), shard, SHARDS, settings.minPurgeAge()),
                     1,
                     0,
-                    shares))
+                    sizes))
             .toList();
 
     private CacheBench shardOf(Key key) {
@@ -55,8 +56,8 @@ class ShardedForecastTest {
                 .toList();
         keys.forEach(key -> shardOf(key).storage.held.put(key, ShardTestBench.live(1, "value")));
         shards.forEach(shard -> shard.adopt(ring));
-        // By its second sample, each shard knows the usage of the others.
-        for (int sample = 0; sample < 2; sample++) {
+        // By its second check, each shard knows the usage of the others.
+        for (int check = 0; check < 2; check++) {
             shards.forEach(shard -> shard.advance(Duration.ofMillis(1_100)));
         }
 

@@ -91,7 +91,7 @@ public record CacheStatus(
     private static Size sizeOf(Caches caches, CacheSizeLimit limit, CacheUsage usage) {
         CacheUsage.Forecast forecast = usage.forecast();
         return new Size(
-                limit.eviction().name().toLowerCase(Locale.ROOT),
+                limit.eviction().settingName(),
                 nullIfUnlimited(limit.maxBytes()),
                 nullIfUnlimited(limit.maxEntries()),
                 nullIfUnlimited(caches.maxBytes()),

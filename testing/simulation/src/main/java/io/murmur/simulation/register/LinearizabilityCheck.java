@@ -333,8 +333,8 @@ public final class LinearizabilityCheck {
 
         private boolean mayBeEvicted(State state) {
             return state.value() != null
-                    && (eviction.isAccessBased()
-                            || (eviction == CacheSizeLimit.Eviction.TTL && state.ttlOperation() != State.NONE));
+                    && (eviction.isForAllKeys()
+                            || (eviction != CacheSizeLimit.Eviction.NONE && state.ttlOperation() != State.NONE));
         }
 
         // ---- expiry

@@ -60,26 +60,30 @@ final class MaxMemoryConfig {
 
     String policy() {
         CacheSizeLimit.Eviction eviction = cache.sizeLimit().eviction();
-        boolean isInEffect = caches.isBounded(cache) || eviction == CacheSizeLimit.Eviction.WRITTEN;
-        return policy(isInEffect ? eviction : CacheSizeLimit.Eviction.NONE);
+        boolean isChosen = caches.isBounded(cache) || eviction != CacheSizeLimit.NONE.eviction();
+        return policy(isChosen ? eviction : CacheSizeLimit.Eviction.NONE);
     }
 
     private static String policy(CacheSizeLimit.Eviction eviction) {
         return switch (eviction) {
-            case LFU -> "allkeys-lfu";
+            case RANDOM -> "allkeys-random";
+            case VOLATILE_LFU, VOLATILE_LRU, VOLATILE_RANDOM -> eviction.settingName();
+            case LFU, ALLKEYS_LFU -> "allkeys-lfu";
             case LRU -> "allkeys-lru";
             case TTL, WRITTEN -> "volatile-ttl";
             case NONE -> "noeviction";
         };
     }
 
-    /** Prefers the cache's current policy, because two policies share a Redis name. */
+    /** Prefers the cache's current policy, because some policies share a Redis name. */
     private CacheSizeLimit.Eviction eviction(String policy) {
         return Stream.concat(Stream.of(cache.sizeLimit().eviction()), Stream.of(CacheSizeLimit.Eviction.values()))
                 .filter(eviction -> policy(eviction).equals(policy))
                 .findFirst()
                 .orElseThrow(() -> configError(
-                        POLICY, "expected allkeys-lfu, allkeys-lru, volatile-ttl or noeviction, not '" + policy + "'"));
+                        POLICY,
+                        "argument(s) must be one of the following: volatile-lru, volatile-lfu, volatile-random,"
+                                + " volatile-ttl, allkeys-lru, allkeys-lfu, allkeys-random, noeviction"));
     }
 
     /**
@@ -97,12 +101,13 @@ final class MaxMemoryConfig {
             hasMaxMemory = maxMemory != 0;
             settings.add("max-bytes=" + (hasMaxMemory ? maxMemory + "B" : "none"));
         }
-        if (hasMaxMemory || cache.sizeLimit().maxEntries() != Long.MAX_VALUE || caches.maxBytes() != Long.MAX_VALUE) {
-            settings.add("eviction=" + eviction.name().toLowerCase(Locale.ROOT));
-        } else if (eviction != CacheSizeLimit.Eviction.NONE && parameters.containsKey(POLICY)) {
-            throw configError(
-                    POLICY,
-                    "eviction requires a size limit; set both: CONFIG SET maxmemory 1gb maxmemory-policy " + policy);
+        boolean isBounded =
+                hasMaxMemory || cache.sizeLimit().maxEntries() != Long.MAX_VALUE || caches.maxBytes() != Long.MAX_VALUE;
+        if (eviction == CacheSizeLimit.Eviction.LFU || eviction == CacheSizeLimit.Eviction.ALLKEYS_LFU) {
+            eviction = isBounded ? CacheSizeLimit.Eviction.LFU : CacheSizeLimit.Eviction.ALLKEYS_LFU;
+        }
+        if (isBounded || !policy.equals(policy()) || caches.isBounded(cache)) {
+            settings.add("eviction=" + eviction.settingName());
         }
         return settings;
     }

@@ -1,4 +1,4 @@
-package io.murmur.cache.eviction;
+package io.murmur.cache.size;
 
 import io.murmur.model.Cell;
 

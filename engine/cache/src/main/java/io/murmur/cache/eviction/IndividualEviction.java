@@ -1,0 +1,274 @@
+package io.murmur.cache.eviction;
+
+import io.murmur.cache.size.SampledValue;
+import io.murmur.cache.size.ShardSizes;
+import io.murmur.cache.size.ValueMetadata;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.scan.SteppedScan;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.SlotSet;
+import io.murmur.quorum.common.QuorumEnvironment;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the keys of {@link Victims} in one cache and shard, and evicts them one by one.
+ *
+ * <p>Evicting the sampled values themselves would distort the size estimate, unless they represent only themselves. The
+ * other keys come from the recent writes, and from a scan that cycles through the cache. Eviction tombstones can make
+ * that scan arbitrarily slow. The oldest of the recent writes then take the place of the victims that were not found.
+ *
+ * <p>Confined to the shard's thread.
+ */
+final class IndividualEviction {
+
+    private static final int MAX_BATCH_SIZE = 4096;
+
+    /** A batch ends after this many failures, each of which may have been a timeout. */
+    private static final int MAX_FAILURES = 64;
+
+    /** The scan reads at most this many steps for one batch. */
+    private static final int MAX_STEPS = 64;
+
+    private static final int STEP_BYTES = 512 << 10;
+
+    /** With fewer victims for a batch, the scan is too slow. */
+    private static final int MIN_FOUND = 512;
+
+    /** The pause after a scan as a multiple of its duration, unless eviction is behind. */
+    private static final int PAUSE_FACTOR = 10;
+
+    /** The memory for the recent writes of a cache on all shards together. */
+    private static final int RECENT_BYTES = 1 << 20;
+
+    private static final int RECENT_OVERHEAD_BYTES = 160;
+
+    /** Writes are recorded for this time after a batch. */
+    private static final long RECORDING_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final QuorumEnvironment environment;
+    private final ShardSizes sizes;
+    private final Evictor evictor;
+    private final int maxRecentBytes;
+
+    /** The latest evictable values in the slots of the last batch, oldest first. */
+    private final LinkedHashMap<Key, ValueMetadata> recent = new LinkedHashMap<>();
+
+    private int recentBytes;
+    private @Nullable Batch lastBatch;
+    private boolean isRunning;
+    private long endedNanos;
+    private long nextScanNanos;
+
+    /** The key after which the scan continues. */
+    private @Nullable Key cursor;
+
+    IndividualEviction(QuorumEnvironment environment, ShardSizes sizes, Evictor evictor, int shards) {
+        this.environment = environment;
+        this.sizes = sizes;
+        this.evictor = evictor;
+        this.maxRecentBytes = RECENT_BYTES / shards;
+        this.nextScanNanos = nowNanos();
+    }
+
+    /** Records a write of this cache. */
+    void onWritten(Key key, Cell cell) {
+        if (lastBatch == null) {
+            return;
+        }
+        forget(key);
+        ValueMetadata value = lastBatch.slots.get(key.slot()) ? sizes.describe(key, cell) : null;
+        if (value != null && lastBatch.mayEvict(value)) {
+            recent.put(key, value);
+            recentBytes += RECENT_OVERHEAD_BYTES + key.bytes().length;
+            while (recentBytes > maxRecentBytes) {
+                forget(recent.firstEntry().getKey());
+            }
+        }
+    }
+
+    private void forget(Key key) {
+        if (recent.remove(key) != null) {
+            recentBytes -= RECENT_OVERHEAD_BYTES + key.bytes().length;
+        }
+    }
+
+    /** Stops recording writes if no batch has needed them for a while. */
+    void releaseIfIdle() {
+        if (lastBatch != null && !isRunning && nowNanos() - endedNanos > RECORDING_NANOS) {
+            lastBatch = null;
+            recent.clear();
+            recentBytes = 0;
+        }
+    }
+
+    /**
+     * Evicts a batch of the victims in some slots, and renews those that have been used. Does nothing while a batch runs.
+     *
+     * @param onEvicted receives each evicted value
+     */
+    void start(
+            CacheSettings cache, Victims victims, LimitUsage usage, BitSet slots, Consumer<ValueMetadata> onEvicted) {
+        if (!isRunning && !slots.isEmpty()) {
+            isRunning = true;
+            lastBatch = new Batch(cache, victims, usage, slots, onEvicted);
+            lastBatch.collect();
+        }
+    }
+
+    private long nowNanos() {
+        return environment.clock().monotonicNanos();
+    }
+
+    private final class Batch {
+        private final CacheSettings cache;
+        private final Victims victims;
+        private final LimitUsage usage;
+        private final BitSet slots;
+        private final Consumer<ValueMetadata> onEvicted;
+        private final Map<Key, ValueMetadata> found = new LinkedHashMap<>();
+
+        /** The fractions of the limit that the victims in these slots take, and the found ones. */
+        private final double wantedShare;
+
+        private double foundShare;
+        private int steps;
+        private int failures;
+
+        Batch(CacheSettings cache, Victims victims, LimitUsage usage, BitSet slots, Consumer<ValueMetadata> onEvicted) {
+            this.cache = cache;
+            this.victims = victims;
+            this.usage = usage;
+            this.slots = slots;
+            this.onEvicted = onEvicted;
+            this.wantedShare = usage.shareOf(
+                    victims.sample(), sampled -> slots.get(sampled.value().slot()));
+        }
+
+        void collect() {
+            for (SampledValue sampled : victims.sample()) {
+                if (sampled.isCertain() && sampled.key() != null) {
+                    addIfVictim(sampled.key(), sampled.value());
+                }
+            }
+            recent.forEach(this::addIfVictim);
+            if (foundShare < wantedShare / 2 && (usage.isBehind() || nowNanos() - nextScanNanos >= 0)) {
+                scan();
+            } else {
+                evictAll();
+            }
+        }
+
+        boolean mayEvict(ValueMetadata value) {
+            return slots.get(value.slot())
+                    && value.kind().isEvictable()
+                    && value.isEvictableBy(cache.sizeLimit().eviction());
+        }
+
+        private void addIfVictim(Key key, ValueMetadata value) {
+            if (victims.isUpToCutoff(value)) {
+                add(key, value);
+            }
+        }
+
+        private void add(Key key, ValueMetadata value) {
+            if (mayEvict(value) && isInQueue(key) && found.put(key, value) == null) {
+                foundShare += usage.shareOf(value);
+            }
+        }
+
+        private boolean isInQueue(Key key) {
+            return !victims.isSmallQueue()
+                    || environment.storage().uses().of(key).isOnProbation();
+        }
+
+        private void scan() {
+            long startNanos = nowNanos();
+            boolean isFromStart = cursor == null;
+            Executor pause = nextStep -> {
+                steps++;
+                environment.timers().after(Duration.ZERO, nextStep);
+            };
+            new SteppedScan(environment.storage()::scan, pause, SteppedScan.MAX_ENTRIES, STEP_BYTES)
+                    .runForCache(
+                            environment.storage(), cache.name(), SlotSet.of(slots), cursor, this::visit, result -> {
+                                nextScanNanos = nowNanos() + PAUSE_FACTOR * (nowNanos() - startNanos);
+                                if (!(result instanceof SteppedScan.Result.Completed)) {
+                                    addSubstitutes();
+                                    evictAll();
+                                } else if (isFromStart) {
+                                    cursor = null;
+                                    evictAll();
+                                } else {
+                                    cursor = null;
+                                    scan();
+                                }
+                            });
+        }
+
+        private boolean visit(Storage.KeyedCell entry) {
+            Key key = entry.key();
+            cursor = key;
+            ValueMetadata value = key.cache().equals(cache.name()) ? sizes.describe(key, entry.cell()) : null;
+            if (value != null) {
+                addIfVictim(key, value);
+            }
+            return steps < MAX_STEPS && found.size() < MAX_BATCH_SIZE;
+        }
+
+        /** Adds the oldest of the recent writes if the scan is too slow, but only so many that eviction catches up. */
+        private void addSubstitutes() {
+            if (found.size() < MIN_FOUND && usage.isBehind()) {
+                double needed = wantedShare * usage.overdueFraction();
+                recent.forEach((key, value) -> {
+                    if (foundShare + usage.shareOf(value) <= needed) {
+                        add(key, value);
+                    }
+                });
+            }
+        }
+
+        private void evictAll() {
+            new ThrottledBatch<>(
+                            environment.timers(),
+                            List.copyOf(found.entrySet()),
+                            () -> failures < MAX_FAILURES ? Integer.MAX_VALUE : 0,
+                            (victim, done) -> evict(victim.getKey(), victim.getValue(), result -> {
+                                failures += result == EvictionResult.FAILED ? 1 : 0;
+                                done.accept(result);
+                            }),
+                            changed -> {
+                                found.clear();
+                                isRunning = false;
+                                endedNanos = nowNanos();
+                            })
+                    .start();
+        }
+
+        private void evict(Key key, ValueMetadata value, Consumer<EvictionResult> callback) {
+            int uses = environment.storage().uses().of(key).uses();
+            forget(key);
+            if (!isInQueue(key)) {
+                callback.accept(EvictionResult.UNCHANGED);
+            } else if (uses > 0 && cache.sizeLimit().eviction().isAccessBased()) {
+                // With only a second chance, an eviction costs at most one renewal unless the value is read again.
+                evictor.renew(cache, key, value.timestamp(), usage.isBehind() ? 1 : uses, callback);
+            } else {
+                evictor.evict(key, value.timestamp(), result -> {
+                    if (result == EvictionResult.CHANGED) {
+                        onEvicted.accept(value);
+                    }
+                    callback.accept(result);
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.murmur.cache.eviction;
+
+import io.murmur.cache.size.SampledValue;
+import io.murmur.cache.size.ValueMetadata;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The values that an eviction selects: all values up to a cutoff in some order, including those outside the sample.
+ *
+ * @param sample the sampled ones in that order; the last is the cutoff
+ * @param isSmallQueue whether only values on probation are selected
+ */
+record Victims(List<SampledValue> sample, Comparator<ValueMetadata> order, boolean isSmallQueue) {
+
+    boolean isEmpty() {
+        return sample.isEmpty();
+    }
+
+    ValueMetadata cutoff() {
+        return sample.getLast().value();
+    }
+
+    boolean isUpToCutoff(ValueMetadata value) {
+        return order.compare(value, cutoff()) <= 0;
+    }
+}

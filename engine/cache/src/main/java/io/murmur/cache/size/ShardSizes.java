@@ -1,0 +1,338 @@
+package io.murmur.cache.size;
+
+import com.google.common.collect.Iterables;
+import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.RangeTombstones;
+import io.murmur.cluster.Storage;
+import io.murmur.cluster.atomic.PinnedCells;
+import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
+import io.murmur.model.SlotSet;
+import io.murmur.model.Version;
+import io.murmur.model.ring.Replication;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.common.QuorumEnvironment;
+import io.murmur.quorum.common.QuorumSettings;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures one shard's part of each cache (decision 0041). The first measurement starts a scan of the storage, which
+ * fills a {@link ThresholdSample} of each cache. From then on, every write updates the sample. Confined to the shard's
+ * thread.
+ */
+public final class ShardSizes implements CellObserver {
+
+    /** The target size of a cache's samples on all shards together, which gives a standard error of at most 1.6 %. */
+    private static final int SAMPLE_SIZE = 4096;
+
+    private static final int TOMBSTONE_SAMPLE_SIZE = 128;
+
+    /** The {@linkplain ThresholdSample#sparseness sparseness} up to which a sample can enforce a limit. */
+    private static final double ACCURATE_SPARSENESS = 1.5;
+
+    /** The sparseness up to which a sample suffices for statistics. */
+    private static final double MAX_SPARSENESS = 8;
+
+    /** A queue counts as evictable if it will be unused after this time without a write. */
+    private static final long IDLE_MILLIS = Duration.ofHours(1).toMillis();
+
+    private final QuorumEnvironment environment;
+    private final QuorumSettings settings;
+    private final RangeTombstones rangeTombstones;
+    private final UnusedQueues unusedQueues;
+    private final NodeSizes node;
+    private final Map<String, CacheSize> published;
+    private final Map<String, SampledCache> caches = new HashMap<>();
+
+    /** The latest scan of all caches, or null before the first measurement. */
+    private @Nullable SizeScan fullScan;
+
+    public ShardSizes(
+            QuorumEnvironment environment,
+            QuorumSettings settings,
+            RangeTombstones rangeTombstones,
+            UnusedQueues unusedQueues,
+            NodeSizes node) {
+        this.environment = environment;
+        this.settings = settings;
+        this.rangeTombstones = rangeTombstones;
+        this.unusedQueues = unusedQueues;
+        this.node = node;
+        this.published = node.ofShard(settings.shard());
+    }
+
+    /** Forgets dropped caches, and scans again if this node has become a replica of more slots. */
+    public void ringChanged() {
+        caches.keySet().retainAll(settings.caches().names());
+        published.keySet().retainAll(caches.keySet());
+        if (fullScan != null) {
+            boolean hasGainedSlots = false;
+            for (CacheSettings cache : settings.caches().all()) {
+                hasGainedSlots |= sampled(cache).setSlots(ownedSlots(ring().replication(cache)));
+            }
+            if (hasGainedSlots) {
+                scanAll();
+            }
+        }
+    }
+
+    /** Measures this shard's part of a cache, and publishes the result for the other shards. Does no I/O. */
+    public CacheSize measure(CacheSettings cache) {
+        if (fullScan == null) {
+            scanAll();
+        }
+        CacheSize size = sampled(cache).measure(cache);
+        published.put(cache.name(), size);
+        return size;
+    }
+
+    /** Returns the sum of the latest measurements of a cache on all shards. */
+    public CacheSize ofNode(String cache) {
+        return node.sum(cache, shard -> true);
+    }
+
+    /** Starts a scan if this shard's sample is not {@linkplain CacheSize#isAccurate accurate}, because the cache has shrunk. */
+    public void refine(CacheSettings cache) {
+        if (!published.getOrDefault(cache.name(), CacheSize.EMPTY).isAccurate()) {
+            sampled(cache).refine(ofNode(cache.name()).total());
+        }
+    }
+
+    /** Counts each cache's keys in some slots. During a long scan, the result is extrapolated from the scanned slots. */
+    public CompletableFuture<Map<String, KeyCount>> count(IntPredicate slots) {
+        Map<String, KeyCount> counts = new HashMap<>();
+        return CompletableFuture.allOf(settings.caches().all().stream()
+                        .map(cache -> count(cache, slots).thenAccept(count -> counts.put(cache.name(), count)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> counts);
+    }
+
+    private CompletableFuture<KeyCount> count(CacheSettings cache, IntPredicate slots) {
+        CacheSize size = measure(cache);
+        SizeScan scan = sampled(cache).scan();
+        Function<CacheSize, KeyCount> count = measured -> KeyCount.of(
+                Iterables.filter(
+                        measured.sample(), sampled -> slots.test(sampled.value().slot())),
+                scan.position(),
+                slots,
+                environment.clock().wallMillis());
+        return scan.isRunning()
+                ? scan.whenRepresentative().thenApply(ignored -> count.apply(measure(cache)))
+                : CompletableFuture.completedFuture(count.apply(size));
+    }
+
+    /** Describes the value in a cell, or returns null if it has none or the value has expired. */
+    public @Nullable ValueMetadata describe(Key key, Cell cell) {
+        Cell.Live value = Cell.visible(valueOf(cell), environment.clock().wallMillis());
+        return value == null ? null : describe(key, cell, value);
+    }
+
+    private ValueMetadata describe(Key key, Cell cell, Cell.Live value) {
+        boolean isPinned = PinnedCells.isPinned(cell)
+                && !unusedQueues.contains(value, environment.clock().wallMillis() + IDLE_MILLIS);
+        return new ValueMetadata(
+                KeyHash.of(key),
+                key.slot(),
+                key.kind(),
+                cell.version().timestamp(),
+                CacheSizeLimit.bytesOf(key, value),
+                value.expiresAtMillis(),
+                isPinned);
+    }
+
+    /** Returns the value that counts for a cell. An intent contains up to two, of which only one will remain. */
+    private static Cell.@Nullable Live valueOf(@Nullable Cell cell) {
+        TransactionLock intent = TransactionLock.of(cell);
+        if (intent != null) {
+            return intent.previous() == null ? intent.next() : intent.previous();
+        }
+        return cell instanceof Cell.Live live ? live : null;
+    }
+
+    @Override
+    public void changed(Key key, @Nullable Cell previous, Cell current) {
+        overwritten(key, current, true);
+    }
+
+    @Override
+    public void overwritten(Key key, Cell written, boolean isVisible) {
+        SampledCache cache = fullScan == null ? null : sampled(key.cache());
+        if (cache == null || !cache.slots.contains(key.slot())) {
+            return;
+        }
+        if (isVisible) {
+            cache.update(key, written);
+        } else if (cache.mayChange(key, written)) {
+            environment.timers().after(Duration.ZERO, () -> cache.reread(key));
+        }
+    }
+
+    /** Does nothing, because each measurement looks up the range tombstones. */
+    @Override
+    public void changed(int firstSlot, int lastSlot) {}
+
+    @Override
+    public void lost(int firstSlot, int lastSlot) {
+        if (fullScan != null) {
+            caches.clear();
+            scanAll();
+        }
+    }
+
+    private void scanAll() {
+        SizeScan previous = fullScan;
+        SizeScan scan = newScan(null);
+        fullScan = scan;
+        settings.caches().all().forEach(this::sampled);
+        // An observer must not call the storage.
+        environment.timers().after(Duration.ZERO, () -> scan.start(SlotSet.ALL));
+        if (previous != null) {
+            previous.stop();
+        }
+    }
+
+    private SizeScan newScan(@Nullable String cache) {
+        return new SizeScan(environment, cache, entry -> overwritten(entry.key(), entry.cell(), true));
+    }
+
+    private @Nullable SampledCache sampled(String name) {
+        SampledCache known = caches.get(name);
+        CacheSettings created = known == null ? settings.caches().getForClient(name) : null;
+        return created == null ? known : sampled(created);
+    }
+
+    private SampledCache sampled(CacheSettings cache) {
+        return caches.computeIfAbsent(
+                cache.name(), name -> new SampledCache(name, ownedSlots(ring().replication(cache))));
+    }
+
+    private SlotSet ownedSlots(Replication replication) {
+        Ring ring = ring();
+        return ring.slotsOf(IntStream.range(0, ring.partitions())
+                .filter(partition -> settings.handlesPartition(partition)
+                        && ring.isOwner(environment.self(), partition, replication))
+                .boxed()
+                .toList());
+    }
+
+    private Ring ring() {
+        return environment.ring().current();
+    }
+
+    /** The samples of one cache. */
+    private final class SampledCache {
+        private final String name;
+        private final ThresholdSample values;
+        private final ThresholdSample evictionTombstones;
+        private SlotSet slots;
+        private @Nullable SizeScan refinement;
+
+        SampledCache(String name, SlotSet slots) {
+            this.name = name;
+            this.slots = slots;
+            this.values = new ThresholdSample(SAMPLE_SIZE, value -> hasExpired(value) || isHidden(value));
+            this.evictionTombstones = new ThresholdSample(TOMBSTONE_SAMPLE_SIZE, this::isHidden);
+        }
+
+        private boolean hasExpired(ValueMetadata value) {
+            return value.expiresAtMillis() != Cell.NEVER
+                    && value.expiresAtMillis() <= environment.clock().wallMillis();
+        }
+
+        private boolean isHidden(ValueMetadata value) {
+            Version cleared = rangeTombstones.clearedUpTo(name, value.slot());
+            return !slots.contains(value.slot()) || (cleared != null && value.timestamp() <= cleared.timestamp());
+        }
+
+        /** Sets the slots of which this shard is a replica, and returns whether any is new. */
+        boolean setSlots(SlotSet owned) {
+            boolean hasGained = !owned.minus(slots).isEmpty();
+            if (hasGained) {
+                // The writes of a slot are ignored while it is not owned.
+                values.removeGone();
+            }
+            slots = owned;
+            return hasGained;
+        }
+
+        boolean mayChange(Key key, Cell written) {
+            long hash = KeyHash.of(key);
+            Cell.Live value = valueOf(written);
+            return values.contains(hash) || (value != null && values.admits(hash, CacheSizeLimit.bytesOf(key, value)));
+        }
+
+        /** Updates a key from the storage, without counting an access. Omits the key if it cannot be read. */
+        void reread(Key key) {
+            Storage storage = environment.storage();
+            AccessCounters.AccessCount uses = storage.uses().of(key);
+            storage.read(key, outcome -> {
+                storage.uses().set(uses);
+                update(key, outcome instanceof Storage.ReadOutcome.Found found ? found.cell() : null);
+            });
+        }
+
+        void update(Key key, @Nullable Cell cell) {
+            long hash = KeyHash.of(key);
+            values.remove(hash);
+            evictionTombstones.remove(hash);
+            ThresholdSample sample = Cell.isEvictionTombstone(cell) ? evictionTombstones : values;
+            Cell.Live value = valueOf(cell);
+            if (cell != null && value != null && sample.admits(hash, CacheSizeLimit.bytesOf(key, value))) {
+                sample.put(key, describe(key, cell, value));
+            }
+        }
+
+        CacheSize measure(CacheSettings cache) {
+            Amount ofNode = values.total()
+                    .plus(node.sum(name, shard -> shard != settings.shard()).total());
+            values.thin(ofNode);
+            if (values.sparseness(ofNode) > MAX_SPARSENESS
+                    && !scan().isRunning()
+                    && (refinement == null || refinement.mayBeRepeated())) {
+                refine(ofNode);
+            }
+            Amount tombstones = evictionTombstones.total();
+            if (evictionTombstones.sparseness(tombstones) > MAX_SPARSENESS) {
+                evictionTombstones.densify(tombstones);
+            }
+            CacheSizeLimit.Eviction policy = cache.sizeLimit().eviction();
+            List<SampledValue> sample = values.values(
+                    settings.caches().isBounded(cache) && policy.isAccessBased()
+                            ? environment.storage().uses()
+                            : AccessCounters.NONE);
+            return new CacheSize(
+                    sample,
+                    Amount.of(sample, sampled -> true),
+                    Amount.of(sample, sampled -> !sampled.value().isEvictableBy(policy)),
+                    tombstones.entries(),
+                    values.sparseness(ofNode) <= ACCURATE_SPARSENESS);
+        }
+
+        void refine(Amount ofNode) {
+            if (refinement == null || !refinement.isRunning()) {
+                values.densify(ofNode);
+                refinement = newScan(name);
+                refinement.start(slots);
+            }
+        }
+
+        /** Returns the scan that determines up to which slot the sample is complete. */
+        SizeScan scan() {
+            return refinement != null && refinement.isRunning() ? refinement : Objects.requireNonNull(fullScan);
+        }
+    }
+}
