@@ -20,6 +20,7 @@ import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.ForwardedOperation;
 import io.murmur.cluster.message.ForwardedResult;
+import io.murmur.cluster.message.FullCaches;
 import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerReply;
@@ -616,6 +617,7 @@ public final class Engine implements Receiver {
             case TrackingMessage.KeyVersion report ->
                 withWatcher(report.key(), watcher -> watcher.receive(from, report));
             case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
+            case FullCaches full -> shards.forEach(shard -> shard.quorum().receive(from, full));
             case VersionMessage version -> control.run(() -> membership().receive(from, version));
             case ClockMessage time -> control.run(() -> clocks.receive(from, time));
             case RingMessage ringMessage -> control.run(() -> membership().receive(from, ringMessage));

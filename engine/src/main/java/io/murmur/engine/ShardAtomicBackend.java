@@ -40,7 +40,7 @@ record ShardAtomicBackend(ShardRouter router, List<EngineShard> shards, RingSour
 
     @Override
     public boolean isFull(Key key) {
-        return router.shardOf(key).quorum().isFull(key.cache());
+        return router.shardOf(key).quorum().isFull(key);
     }
 
     @Override

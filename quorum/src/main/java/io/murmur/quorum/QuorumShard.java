@@ -10,6 +10,7 @@ import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.ForwardedOperation;
+import io.murmur.cluster.message.FullCaches;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.TransactionMessage;
@@ -445,9 +446,14 @@ public final class QuorumShard {
         return context.plans().wasIsolatedSince(nanos);
     }
 
-    /** Returns whether writes that would make a cache grow are rejected. Thread-safe. */
-    public boolean isFull(String cache) {
-        return context.limits().isFull(cache);
+    /** Rejects growth of the keys that another node replicates in its full caches. Thread-safe. */
+    public void receive(NodeId from, FullCaches message) {
+        context.limits().setFull(from, message.caches());
+    }
+
+    /** Returns whether writes that would make a key grow are rejected. Thread-safe. */
+    public boolean isFull(Key key) {
+        return context.limits().isFull(key);
     }
 
     /** Returns whether an atomic operation in flight may miss a cell that this shard's replica holds. */

@@ -95,7 +95,14 @@ public sealed interface ClientReply extends Message.Reply {
     /** Lists the settings of all open caches in the node's ring. */
     @Wire(24)
     record CachesReply(
-            long id, long epoch, @Size(MAX_CACHES) List<CacheSettings> caches) implements ClientReply {}
+            long id, long epoch, @Size(MAX_CACHES) List<CacheSettings> caches) implements ClientReply {
+        @Override
+        public int sinceVersion() {
+            return caches.stream().allMatch(cache -> cache.sizeLimit().hasLegacyEviction())
+                    ? ClusterVersion.V5
+                    : ClusterVersion.V6;
+        }
+    }
 
     /**
      * The result of a successful read.

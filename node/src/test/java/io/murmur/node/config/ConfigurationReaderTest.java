@@ -182,7 +182,7 @@ class ConfigurationReaderTest {
             caches                    | a:ttl=99999999999999999999d | from 1ms to 36525d, or none
             caches                    | a:max-bytes=999999999999999GiB | from 1B to 1048576GiB, or none
             caches                    | murmur.functions | is reserved
-            caches                    | a:max-entries=9:eviction=fifo | lfu, lru, ttl, written or none
+            caches                    | a:max-entries=9:eviction=fifo | lfu, lru, random, volatile-lfu, volatile-lru, volatile-random, ttl, written or none
             caches                    | a:max-entries=0 | from 1 to
             caches                    | a:max-bytes=0B | omit it for no limit
             caches                    | a!            | 1 to 64 characters from a-z

@@ -75,7 +75,7 @@ public final class CallContext {
         this.requests = new ReplicaRequests(environment, replica, counters);
         this.times = new CallTimes(environment, hybridClock, plans);
         this.clockGate = new ClockGate(environment, settings);
-        this.limits = new CallLimits(settings, counters);
+        this.limits = new CallLimits(environment, settings, counters);
         this.hotKeys = new HotKeySketch(environment.clock().monotonicNanos());
         this.tags = new TagValidator(environment, router);
 

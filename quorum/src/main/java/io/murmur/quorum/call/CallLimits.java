@@ -1,20 +1,26 @@
 package io.murmur.quorum.call;
 
+import io.murmur.cluster.message.FullCaches;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit.Eviction;
 import io.murmur.model.Cell;
 import io.murmur.model.Counters;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
+import io.murmur.model.NodeId;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +30,19 @@ public final class CallLimits {
 
     private static final long MAX_TTL_MILLIS = CacheSettings.MAX_TIME_TO_LIVE.toMillis();
 
+    private final QuorumEnvironment environment;
     private final QuorumSettings settings;
     private final Counters<QuorumCounter> counters;
 
     /** Caches that exceed their size limit and cannot evict enough. */
     private final Set<String> fullCaches = ConcurrentHashMap.newKeySet();
 
-    CallLimits(QuorumSettings settings, Counters<QuorumCounter> counters) {
+    private record PeerState(Set<String> fullCaches, long expiryNanos) {}
+
+    private final Map<NodeId, PeerState> fullPeers = new ConcurrentHashMap<>();
+
+    CallLimits(QuorumEnvironment environment, QuorumSettings settings, Counters<QuorumCounter> counters) {
+        this.environment = environment;
         this.settings = settings;
         this.counters = counters;
     }
@@ -44,9 +56,28 @@ public final class CallLimits {
         }
     }
 
-    /** Returns whether writes that would make {@code cache} grow are rejected. Thread-safe. */
-    public boolean isFull(String cache) {
-        return fullCaches.contains(cache);
+    /** Replaces the list of another node's full caches. Thread-safe. */
+    public void setFull(NodeId peer, List<String> caches) {
+        fullPeers.put(
+                peer,
+                new PeerState(
+                        Set.copyOf(caches), environment.clock().monotonicNanos() + FullCaches.VALIDITY.toNanos()));
+    }
+
+    /** Returns whether a key may not grow, because its cache is full on this node or on a replica. Thread-safe. */
+    public boolean isFull(Key key) {
+        return fullCaches.contains(key.cache()) || (!fullPeers.isEmpty() && isFullOnPeer(key));
+    }
+
+    private boolean isFullOnPeer(Key key) {
+        fullPeers.values().removeIf(peer -> environment.clock().monotonicNanos() - peer.expiryNanos > 0);
+        Ring ring = environment.ring().current();
+        CacheSettings cache = settings.caches().get(key.cache());
+        return cache != null
+                && settings.caches().isBounded(cache)
+                && fullPeers.entrySet().stream()
+                        .anyMatch(peer -> peer.getValue().fullCaches.contains(cache.name())
+                                && ring.isOwner(peer.getKey(), ring.partitionOf(key.slot()), ring.replication(cache)));
     }
 
     public @Nullable Failure rejection(AtomicOperation operation) {
@@ -82,9 +113,7 @@ public final class CallLimits {
             return null;
         }
         // Change-feed consumers must be able to commit their position, or they could not free capacity.
-        return fullCaches.contains(key.cache()) && key.kind().isEvictable()
-                ? new Failure.CacheFull(key.cache())
-                : rejection(value);
+        return isFull(key) && key.kind().isEvictable() ? new Failure.CacheFull(key.cache()) : rejection(value);
     }
 
     /** Returns whether a value is internal data, to which the configured limits do not apply. */
@@ -143,23 +172,23 @@ public final class CallLimits {
     }
 
     /** Returns why a client's put must be rejected, or null if it is allowed. */
-    public @Nullable Failure rejection(String cache, TypedValue value, long timeToLiveMillis) {
-        if (isExempt(cache, value)) {
+    public @Nullable Failure rejection(Key key, TypedValue value, long timeToLiveMillis) {
+        if (isExempt(key.cache(), value)) {
             return rejection(timeToLiveMillis);
         }
-        return fullCaches.contains(cache) ? new Failure.CacheFull(cache) : rejection(value, timeToLiveMillis);
+        return isFull(key) ? new Failure.CacheFull(key.cache()) : rejection(value, timeToLiveMillis);
     }
 
     /** Returns why an entry of a bulk put must be rejected, or null if it is allowed. The engine checks its root. */
     public @Nullable Failure rejection(ClientRequest.BulkEntry entry) {
-        String cache = entry.key().cache();
+        Key key = entry.key();
         if (entry.expiresAtMillis() <= 0) {
             return new Failure.BadRequest("invalid expiry time: " + entry.expiresAtMillis());
         }
         if (entry.value().isPaged()) {
-            return fullCaches.contains(cache) ? new Failure.CacheFull(cache) : null;
+            return isFull(key) ? new Failure.CacheFull(key.cache()) : null;
         }
-        return rejection(cache, entry.value(), ClientRequest.TTL_NONE);
+        return rejection(key, entry.value(), ClientRequest.TTL_NONE);
     }
 
     private @Nullable Failure rejection(TypedValue value, long timeToLiveMillis) {

@@ -80,7 +80,7 @@ public final class WriteCoordinator {
         CacheSettings cache = context.settings().caches().get(key.cache());
         Failure rejection = context.rejection(key, cache);
         if (rejection == null) {
-            rejection = context.limits().rejection(key.cache(), value, timeToLiveMillis);
+            rejection = context.limits().rejection(key, value, timeToLiveMillis);
         }
         TypedValue stored = TagEnvelope.wrap(value, tags);
         if (rejection == null && !tags.isEmpty()) {

@@ -10,6 +10,7 @@ import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.message.FullCaches;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
@@ -121,7 +122,7 @@ final class EvictionMutants {
      */
     static final Mutant SKIP_RENEWALS_WHEN_BEHIND =
             new Mutant("HotKeysTest#mutantEvictsHotKeys", onStorage(storage -> new AlteredStorage(storage) {
-                private static final int MAX_BACKLOG = 150;
+                private static final int MAX_BACKLOG = 30;
                 private boolean hasEvicted;
                 private int backlog;
 
@@ -247,6 +248,11 @@ final class EvictionMutants {
                     };
                 }
             });
+
+    /** A full node does not notify the coordinators that are not replicas of its keys. */
+    static final Mutant HIDE_FULL_CACHES = new Mutant(
+            "SizeLimitTest#coordinatorRejectsWritesForFullReplicas",
+            onSent(FullCaches.class, message -> new FullCaches(message.id(), List.of())));
 
     private EvictionMutants() {}
 

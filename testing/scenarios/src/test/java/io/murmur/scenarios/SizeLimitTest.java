@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares size limits with the exact sizes that a scan finds, in caches with more values than a sample has. */
 class SizeLimitTest {
@@ -120,6 +121,39 @@ class SizeLimitTest {
         assertThat(cluster.failures).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "HIDE_FULL_CACHES"})
+    void coordinatorRejectsWritesForFullReplicas(Mutant mutant) {
+        Cluster cluster = new Cluster(1, Eviction.NONE, 10_000, 4, 1, mutant);
+        String tag = IntStream.range(0, 100)
+                .mapToObj(number -> "{" + number + "}")
+                .filter(key -> !cluster.ring.isOwner(
+                        cluster.nodes.getFirst(),
+                        cluster.ring.partitionOf(Key.of(CACHE, key).slot()),
+                        3))
+                .findFirst()
+                .orElseThrow();
+        for (int count = 0; count < 150; count++) {
+            cluster.write(1, number -> cluster.put(tag + number, 50, ClientRequest.TTL_NONE));
+        }
+
+        assertThat(cluster.usage()).matches(usage -> mutant == Mutant.NONE ? usage >= 1 && usage <= 1.15 : usage > 1.5);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource(names = {"LRU", "VOLATILE_LRU"})
+    void evictsAlthoughAllValuesAreReadAllTheTime(Eviction policy) {
+        Cluster cluster = new Cluster(1, policy, 6_000, 1, 1);
+        for (int count = 0; count < 120; count++) {
+            cluster.put("key-" + count, 50, HOUR_MILLIS);
+            IntStream.rangeClosed(0, count).forEach(number -> cluster.get("key-" + number));
+            cluster.world.run(Duration.ofMillis(100));
+            assertThat(cluster.usage()).isLessThanOrEqualTo(1.15);
+        }
+        assertThat(cluster.failures).isEmpty();
+    }
+
     /** Writes values with heavy-tailed sizes. The shares of hash tags and reads are random. */
     private static final class RandomWrites implements IntConsumer {
         private final Cluster cluster;
@@ -169,6 +203,10 @@ class SizeLimitTest {
         private int writeCount;
 
         Cluster(long seed, Eviction policy, long maxBytes, int nodesPerRegion, int regions) {
+            this(seed, policy, maxBytes, nodesPerRegion, regions, Mutant.NONE);
+        }
+
+        Cluster(long seed, Eviction policy, long maxBytes, int nodesPerRegion, int regions, Mutant mutant) {
             this.maxBytes = maxBytes;
             int replicas = Math.min(3, nodesPerRegion);
             CacheSettings cache = new CacheSettings(
@@ -181,7 +219,7 @@ class SizeLimitTest {
             world = new World(
                     seed,
                     WorldSettings.DEFAULT,
-                    node -> new MurmurProcess(node, Mutant.NONE, SimulationProfile.BULK, null, Map.of(CACHE, cache)),
+                    node -> new MurmurProcess(node, mutant, SimulationProfile.BULK, null, Map.of(CACHE, cache)),
                     Transcript.NONE);
             for (Member member : members) {
                 nodes.add(member.id());

@@ -3,6 +3,7 @@ package io.murmur.simulation;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
+import io.murmur.cluster.message.FullCaches;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
@@ -74,6 +75,7 @@ final class TranscriptFormatter {
             case SyncRequest request -> of(request);
             case SyncReply reply -> of(reply);
             case RingMessage ring -> of(ring);
+            case FullCaches full -> full.toString();
             case VersionMessage version -> version.toString();
             default -> message.toString();
         };

@@ -20,6 +20,7 @@ public sealed interface PeerMessage extends Message
                 VersionMessage,
                 GossipMessage,
                 ClockMessage,
+                FullCaches,
                 InspectMessage,
                 TrackingMessage,
                 PubSubMessage {

@@ -21,6 +21,9 @@ import java.util.List;
  */
 final class BoundedCache {
 
+    /** Below this fraction of its limit, a cache must not evict or reject anything. */
+    static final double NEAR_LIMIT_USAGE = 0.9;
+
     /** A node takes over the other replicas' evictions if it is the first replica of less than this part of the victims. */
     private static final double MIN_OWN_SHARE = 0.1;
 
@@ -59,6 +62,7 @@ final class BoundedCache {
     private final RangeEviction byRange;
     private final IndividualEviction individually;
 
+    private final Period nearLimit = new Period();
     private final Period leftToOthers = new Period();
     private final Period urgent = new Period();
     private final Period overflowing = new Period();
@@ -70,8 +74,9 @@ final class BoundedCache {
     private long lastRangeEvictionNanos;
     private int maxRenewals;
     private boolean hasFailedRenewal;
+    private boolean isFull;
 
-    /** Lowest fraction of the size limit used since the settings last changed. */
+    /** Lowest fraction of the size limit used since the last scan or change of the settings. */
     private double minUsage = Double.POSITIVE_INFINITY;
 
     /** Whether the last victims had to be evicted individually. */
@@ -91,25 +96,14 @@ final class BoundedCache {
         this.lastRangeEvictionNanos = nowNanos() - PAUSE_NANOS;
     }
 
-    /**
-     * Describes the usage of the node-wide size limit. Unevictable values count first, and the others share the rest.
-     *
-     * @param remainingBytes the capacity for evictable values; not positive if there is none
-     * @param evictableBytes the size of the evictable values of all caches
-     */
-    record NodeUsage(double remainingBytes, double evictableBytes) {
-
-        double shareOf(double bytes) {
-            return bytes / Math.max(1, remainingBytes);
-        }
-    }
-
     CacheSettings settings() {
         return settings;
     }
 
     void updateSettings(CacheSettings changed) {
         settings = changed;
+        isFull = false;
+        nearLimit.update(false);
         minUsage = Double.POSITIVE_INFINITY;
     }
 
@@ -139,50 +133,66 @@ final class BoundedCache {
     }
 
     /**
+     * Returns whether a usage may be acted on. A sum of measurements of different ages may count a deleted value together
+     * with its replacement, so a cache that has just reached its limit waits until all shards have measured again.
+     */
+    boolean isConfirmed(double used, long measuredNanos) {
+        nearLimit.update(used >= NEAR_LIMIT_USAGE);
+        return used < 1 || nearLimit.hasStartedBy(measuredNanos);
+    }
+
+    /**
      * Returns whether writes must be rejected, because unevictable values fill the size limit, or individual evictions
      * have long been failing or too slow.
      */
-    boolean isFull(CacheSize size, NodeUsage node) {
+    boolean isFull() {
+        return isFull;
+    }
+
+    private boolean isFull(CacheSize size, NodeUsage node) {
         boolean canEvictAll = settings.sizeLimit().eviction().isForAllKeys()
                 && size.unevictable().entries() == 0;
         return size.unevictable().shareOf(settings.sizeLimit()) >= 1
-                || (node.remainingBytes <= 0 && !canEvictAll)
+                || (node.isFull() && !canEvictAll)
                 || overflowing.isLongerThan(STUCK_NANOS);
     }
 
     /**
-     * Starts evictions if the cache exceeds a limit.
+     * Starts evictions if the cache exceeds a limit, and determines whether it {@link #isFull()}.
      *
      * @param size the size of the cache on the whole node
-     * @return whether there are values to evict
      */
-    boolean evict(CacheSize size, NodeUsage node) {
+    void enforceLimit(CacheSize size, NodeUsage node) {
         CacheSizeLimit limit = settings.sizeLimit();
-        LimitUsage usage = LimitUsage.of(size, limit, node.shareOf(node.evictableBytes));
-        double usedAlone = Math.max(size.total().shareOf(limit), node.shareOf(size.evictableBytes()));
-        minUsage = Math.min(minUsage, usedAlone);
-        overflowing.update(needsIndividualEviction && usedAlone > Math.max(MAX_USAGE, MAX_GROWTH * minUsage));
+        LimitUsage usage = LimitUsage.of(size, limit, node);
+        minUsage = size.isScanning() ? Double.POSITIVE_INFINITY : Math.min(minUsage, usage.used());
+        overflowing.update(needsIndividualEviction && usage.used() > Math.max(MAX_USAGE, MAX_GROWTH * minUsage));
+        isFull = isFull(size, node);
         urgent.update(usage.used() > URGENT_USAGE);
-        maxRenewals = maxRenewals(size, usage);
+
         individually.releaseIfIdle();
         if (usage.used() <= 1) {
             leftToOthers.update(false);
-            return false;
+            return;
         }
         EvictionChoice choice = new EvictionChoice(
                 limit.eviction(), size, usage, environment.clock().wallMillis());
         Victims victims = choice.victims();
         if (victims.isEmpty()) {
-            return false;
+            return;
         }
         BitSet slots = evictor.slots(settings, takesOver(victims, usage));
+        maxRenewals = maxRenewals(size, usage);
+        if (usage.isBehind() && choice.areMostValuesUsed()) {
+            // Renewing all used victims would free almost nothing.
+            maxRenewals = Math.min(maxRenewals, (int) (victims.countIn(slots) / 2));
+        }
         if (choice.allowsRangeTombstone(victims)) {
             evictByRange(size, victims, usage, slots, choice.areInMainQueue(victims));
             slots = byRange.unsafeOf(slots);
         }
         needsIndividualEviction = !slots.isEmpty();
-        individually.start(settings, victims, usage, slots, value -> onEvicted(1, value.timestamp()));
-        return true;
+        individually.start(settings, victims, usage, slots, maxRenewals, value -> onEvicted(1, value.timestamp()));
     }
 
     /** Returns whether to evict also in the partitions of other first replicas, which may be within their own limits. */
@@ -197,7 +207,7 @@ final class BoundedCache {
                 || urgent.isLongerThan(STUCK_NANOS);
     }
 
-    /** Returns how many used values an eviction by age may renew. The limit keeps an urgent eviction short. */
+    /** Returns how many used values an eviction may renew. The limit keeps an urgent eviction short. */
     private int maxRenewals(CacheSize size, LimitUsage usage) {
         if (!settings.sizeLimit().eviction().isAccessBased()
                 || (urgent.isLongerThan(STUCK_NANOS) && hasFailedRenewal)) {
@@ -267,6 +277,10 @@ final class BoundedCache {
         void update(boolean condition) {
             startNanos = holds ? startNanos : nowNanos();
             holds = condition;
+        }
+
+        boolean hasStartedBy(long nanos) {
+            return holds && startNanos <= nanos;
         }
 
         boolean isLongerThan(long nanos) {

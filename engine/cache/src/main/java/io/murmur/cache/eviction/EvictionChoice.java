@@ -43,6 +43,9 @@ final class EvictionChoice {
     /** If this fraction of the oldest values is in the small queue, eviction by age has the same effect at lower cost. */
     private static final double NEARLY_ALL = 0.9;
 
+    /** At this fraction of used values, each eviction costs three renewals. */
+    private static final double MAX_USED_SHARE = 0.75;
+
     /** Values that expire within this time are evicted last: they free their space soon, and may be leases or locks. */
     private static final long EXPIRES_SOON_MILLIS = 10_000;
 
@@ -63,8 +66,7 @@ final class EvictionChoice {
         this.size = size;
         this.usage = usage;
         this.order = policy == CacheSizeLimit.Eviction.TTL || policy == CacheSizeLimit.Eviction.WRITTEN
-                ? Comparator.comparing(
-                                (ValueMetadata value) -> value.expiresAtMillis() < wallMillis + EXPIRES_SOON_MILLIS)
+                ? Comparator.comparing((ValueMetadata value) -> expiresSoon(value, wallMillis))
                         .thenComparingLong(ValueMetadata::expiresAtMillis)
                         .thenComparing(OLDEST_FIRST)
                 : OLDEST_FIRST;
@@ -131,6 +133,16 @@ final class EvictionChoice {
     /** Returns whether nearly all victims are in S3-FIFO's main queue, because they have been used since insertion. */
     boolean areInMainQueue(Victims victims) {
         return policy.isFrequencyBased() && areNearlyAll(victims.sample(), sampled -> !sampled.isOnProbation());
+    }
+
+    /** Returns whether so many values have been used that some of them must be evicted. */
+    boolean areMostValuesUsed() {
+        return usage.shareOf(candidates, SampledValue::isUsed)
+                > MAX_USED_SHARE * usage.shareOf(candidates, sampled -> true);
+    }
+
+    static boolean expiresSoon(ValueMetadata value, long wallMillis) {
+        return value.expiresAtMillis() < wallMillis + EXPIRES_SOON_MILLIS;
     }
 
     private static boolean areNearlyAll(List<SampledValue> values, Predicate<SampledValue> filter) {

@@ -38,6 +38,7 @@ final class EvictionScheduler implements CellObserver {
     private final QuorumShard quorum;
     private final HitCounters counters;
     private final ShardSizes sizes;
+    private final FullCacheReporter reporter;
     private final Map<String, BoundedCache> caches = new LinkedHashMap<>();
 
     private Timers.@Nullable Timer timer;
@@ -61,6 +62,7 @@ final class EvictionScheduler implements CellObserver {
         this.quorum = quorum;
         this.counters = counters;
         this.sizes = sizes;
+        this.reporter = new FullCacheReporter(environment);
         this.busyUntilNanos = environment.clock().monotonicNanos();
     }
 
@@ -147,40 +149,39 @@ final class EvictionScheduler implements CellObserver {
         schedule(startNanos - busyUntilNanos < 0);
     }
 
-    /** Returns whether any cache has values to evict, or rejects writes. */
+    /** Returns whether any cache has reached a limit. */
     private boolean enforceLimits() {
         Map<BoundedCache, CacheSize> measured = new LinkedHashMap<>();
-        double unevictableBytes = 0;
-        double evictableBytes = 0;
+        long measuredNanos = Long.MAX_VALUE;
         for (BoundedCache cache : caches.values()) {
             cache.measure(sizes);
             CacheSize size = sizes.ofNode(cache.settings().name());
             measured.put(cache, size);
-            unevictableBytes += size.unevictable().bytes();
-            evictableBytes += size.evictableBytes();
+            measuredNanos = Math.min(measuredNanos, size.measuredNanos());
         }
-        long maxBytes = settings.caches().maxBytes();
-        BoundedCache.NodeUsage node = new BoundedCache.NodeUsage(maxBytes - unevictableBytes, evictableBytes);
+        NodeUsage node = NodeUsage.of(measured.values(), settings.caches().maxBytes());
         double readRatio = readRatio();
         boolean isAnyOverLimit = false;
         for (Map.Entry<BoundedCache, CacheSize> entry : measured.entrySet()) {
             BoundedCache cache = entry.getKey();
             CacheSize size = entry.getValue();
-            String name = cache.settings().name();
-            double used = Math.max(
-                    size.total().shareOf(cache.settings().sizeLimit()), (unevictableBytes + evictableBytes) / maxBytes);
+            double used = Math.max(size.total().shareOf(cache.settings().sizeLimit()), node.used());
             if (cache.entries() > 0) {
-                counters.setCapacity(name, cache.entries() / used * readRatio);
+                counters.setCapacity(cache.settings().name(), cache.entries() / used * readRatio);
             }
-            if (used >= 1 && !size.isAccurate()) {
+            if (used >= BoundedCache.NEAR_LIMIT_USAGE) {
                 sizes.refine(cache.settings());
-                isAnyOverLimit = true;
-            } else {
-                isAnyOverLimit |= cache.evict(size, node);
-                quorum.setFull(name, cache.isFull(size, node));
-                isAnyOverLimit |= quorum.isFull(name);
             }
+            if (cache.isConfirmed(used, measuredNanos) && (used < 1 || size.isReliable())) {
+                cache.enforceLimit(size, node);
+                quorum.setFull(cache.settings().name(), cache.isFull());
+            }
+            isAnyOverLimit |= used >= 1;
         }
+        reporter.report(caches.values().stream()
+                .filter(BoundedCache::isFull)
+                .map(BoundedCache::settings)
+                .toList());
         return isAnyOverLimit;
     }
 

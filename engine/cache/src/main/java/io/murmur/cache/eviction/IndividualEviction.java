@@ -12,6 +12,7 @@ import io.murmur.model.SlotSet;
 import io.murmur.quorum.common.QuorumEnvironment;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +41,8 @@ final class IndividualEviction {
 
     private static final int STEP_BYTES = 512 << 10;
 
-    /** With fewer victims for a batch, the scan is too slow. */
-    private static final int MIN_FOUND = 512;
+    /** With this many cells for each evictable value, the scan is too slow. */
+    private static final int MAX_CELLS_PER_CANDIDATE = 5;
 
     /** The pause after a scan as a multiple of its duration, unless eviction is behind. */
     private static final int PAUSE_FACTOR = 10;
@@ -112,14 +113,19 @@ final class IndividualEviction {
 
     /**
      * Evicts a batch of the victims in some slots, and renews those that have been used. Does nothing while a batch runs.
-     *
+     * @param maxRenewals how many of all victims in these slots may be renewed; the most used ones are
      * @param onEvicted receives each evicted value
      */
     void start(
-            CacheSettings cache, Victims victims, LimitUsage usage, BitSet slots, Consumer<ValueMetadata> onEvicted) {
+            CacheSettings cache,
+            Victims victims,
+            LimitUsage usage,
+            BitSet slots,
+            int maxRenewals,
+            Consumer<ValueMetadata> onEvicted) {
         if (!isRunning && !slots.isEmpty()) {
             isRunning = true;
-            lastBatch = new Batch(cache, victims, usage, slots, onEvicted);
+            lastBatch = new Batch(cache, victims, usage, slots, maxRenewals, onEvicted);
             lastBatch.collect();
         }
     }
@@ -134,6 +140,7 @@ final class IndividualEviction {
         private final LimitUsage usage;
         private final BitSet slots;
         private final Consumer<ValueMetadata> onEvicted;
+        private final double renewableShare;
         private final Map<Key, ValueMetadata> found = new LinkedHashMap<>();
 
         /** The fractions of the limit that the victims in these slots take, and the found ones. */
@@ -142,13 +149,23 @@ final class IndividualEviction {
         private double foundShare;
         private int steps;
         private int failures;
+        private int scannedCells;
+        private int scannedCandidates;
+        private int renewals;
 
-        Batch(CacheSettings cache, Victims victims, LimitUsage usage, BitSet slots, Consumer<ValueMetadata> onEvicted) {
+        Batch(
+                CacheSettings cache,
+                Victims victims,
+                LimitUsage usage,
+                BitSet slots,
+                int maxRenewals,
+                Consumer<ValueMetadata> onEvicted) {
             this.cache = cache;
             this.victims = victims;
             this.usage = usage;
             this.slots = slots;
             this.onEvicted = onEvicted;
+            this.renewableShare = maxRenewals / Math.max(1, victims.countIn(slots));
             this.wantedShare = usage.shareOf(
                     victims.sample(), sampled -> slots.get(sampled.value().slot()));
         }
@@ -218,7 +235,9 @@ final class IndividualEviction {
             Key key = entry.key();
             cursor = key;
             ValueMetadata value = key.cache().equals(cache.name()) ? sizes.describe(key, entry.cell()) : null;
-            if (value != null) {
+            scannedCells++;
+            if (value != null && mayEvict(value)) {
+                scannedCandidates++;
                 addIfVictim(key, value);
             }
             return steps < MAX_STEPS && found.size() < MAX_BATCH_SIZE;
@@ -226,20 +245,29 @@ final class IndividualEviction {
 
         /** Adds the oldest of the recent writes if the scan is too slow, but only so many that eviction catches up. */
         private void addSubstitutes() {
-            if (found.size() < MIN_FOUND && usage.isBehind()) {
+            if (scannedCells >= MAX_CELLS_PER_CANDIDATE * scannedCandidates && usage.isBehind()) {
                 double needed = wantedShare * usage.overdueFraction();
                 recent.forEach((key, value) -> {
-                    if (foundShare + usage.shareOf(value) <= needed) {
+                    if (foundShare + usage.shareOf(value) <= needed
+                            && !EvictionChoice.expiresSoon(
+                                    value, environment.clock().wallMillis())) {
                         add(key, value);
                     }
                 });
             }
         }
 
+        private int usesOf(Key key) {
+            return environment.storage().uses().of(key).uses();
+        }
+
         private void evictAll() {
+            List<Map.Entry<Key, ValueMetadata>> mostUsedFirst = found.entrySet().stream()
+                    .sorted(Comparator.comparingInt(victim -> -usesOf(victim.getKey())))
+                    .toList();
             new ThrottledBatch<>(
                             environment.timers(),
-                            List.copyOf(found.entrySet()),
+                            mostUsedFirst,
                             () -> failures < MAX_FAILURES ? Integer.MAX_VALUE : 0,
                             (victim, done) -> evict(victim.getKey(), victim.getValue(), result -> {
                                 failures += result == EvictionResult.FAILED ? 1 : 0;
@@ -254,11 +282,11 @@ final class IndividualEviction {
         }
 
         private void evict(Key key, ValueMetadata value, Consumer<EvictionResult> callback) {
-            int uses = environment.storage().uses().of(key).uses();
+            int uses = usesOf(key);
             forget(key);
             if (!isInQueue(key)) {
                 callback.accept(EvictionResult.UNCHANGED);
-            } else if (uses > 0 && cache.sizeLimit().eviction().isAccessBased()) {
+            } else if (uses > 0 && renewals++ < renewableShare * found.size()) {
                 // With only a second chance, an eviction costs at most one renewal unless the value is read again.
                 evictor.renew(cache, key, value.timestamp(), usage.isBehind() ? 1 : uses, callback);
             } else {

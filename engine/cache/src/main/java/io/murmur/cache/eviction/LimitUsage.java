@@ -5,10 +5,12 @@ import io.murmur.cache.size.CacheSize;
 import io.murmur.cache.size.SampledValue;
 import io.murmur.cache.size.ValueMetadata;
 import io.murmur.model.CacheSizeLimit;
+import java.util.Comparator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The usage of the limit that constrains a cache most: its entries, its bytes, or the bytes of all caches on the node.
+ * The usage of the limit that constrains a cache most: its entries, its bytes, or its part of the node's limit.
  *
  * @param used the used fraction of that limit
  * @param perEntry the fraction that evicting an entry frees
@@ -18,20 +20,14 @@ record LimitUsage(double used, double perEntry, double perByte) {
 
     private static final double BEHIND_USAGE = 1.05;
 
-    /**
-     * Selects the limit.
-     *
-     * @param ofNode the size of all caches' evictable values, as a fraction of the node's capacity for them. Each cache
-     *     gives up the same fraction of its own.
-     */
-    static LimitUsage of(CacheSize size, CacheSizeLimit limit, double ofNode) {
-        double used = size.total().shareOf(limit);
-        if (ofNode > used) {
-            return new LimitUsage(ofNode, 0, ofNode / Math.max(1, size.evictableBytes()));
-        }
-        return size.total().entries() / limit.maxEntries() >= used
-                ? new LimitUsage(used, 1.0 / limit.maxEntries(), 0)
-                : new LimitUsage(used, 0, 1.0 / limit.maxBytes());
+    static LimitUsage of(CacheSize size, CacheSizeLimit limit, NodeUsage node) {
+        return Stream.of(
+                        new LimitUsage(size.total().entries() / limit.maxEntries(), 1.0 / limit.maxEntries(), 0),
+                        new LimitUsage(size.total().bytes() / limit.maxBytes(), 0, 1.0 / limit.maxBytes()),
+                        new LimitUsage(
+                                size.evictableBytes() / node.maxEvictableBytes(), 0, 1 / node.maxEvictableBytes()))
+                .max(Comparator.comparingDouble(LimitUsage::used))
+                .orElseThrow();
     }
 
     /** Returns whether the cache is so far over the limit that eviction must not pause. */

@@ -1,7 +1,9 @@
 package io.murmur.cache.eviction;
 
+import io.murmur.cache.size.Amount;
 import io.murmur.cache.size.SampledValue;
 import io.murmur.cache.size.ValueMetadata;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 
@@ -23,5 +25,10 @@ record Victims(List<SampledValue> sample, Comparator<ValueMetadata> order, boole
 
     boolean isUpToCutoff(ValueMetadata value) {
         return order.compare(value, cutoff()) <= 0;
+    }
+
+    /** Returns the number of victims in some slots. */
+    double countIn(BitSet slots) {
+        return Amount.of(sample, sampled -> slots.get(sampled.value().slot())).entries();
     }
 }

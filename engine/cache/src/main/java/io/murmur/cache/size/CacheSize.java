@@ -8,16 +8,24 @@ import java.util.List;
  *
  * @param unevictable the values that the cache's policy may not evict
  * @param evictionTombstones the approximate number of {@linkplain io.murmur.model.Cell#isEvictionTombstone eviction tombstones}
- * @param isAccurate whether the standard error of the total is below 2 %; see {@link ShardSizes#refine}
+ * @param sparseness the highest {@linkplain ThresholdSample#sparseness sparseness} of the shards' samples
+ * @param isScanning whether any shard scans its storage
+ * @param measuredNanos the monotonic time of the oldest measurement that has values, or {@code Long.MAX_VALUE}
  */
 public record CacheSize(
         Iterable<SampledValue> sample,
         Amount total,
         Amount unevictable,
         double evictionTombstones,
-        boolean isAccurate) {
+        double sparseness,
+        boolean isScanning,
+        long measuredNanos) {
 
-    public static final CacheSize EMPTY = new CacheSize(List.of(), Amount.ZERO, Amount.ZERO, 0, true);
+    public static final CacheSize EMPTY =
+            new CacheSize(List.of(), Amount.ZERO, Amount.ZERO, 0, 0, false, Long.MAX_VALUE);
+
+    /** The sparseness up to which the standard error is below 3 %. */
+    static final double RELIABLE_SPARSENESS = 3;
 
     CacheSize plus(CacheSize other) {
         return new CacheSize(
@@ -25,7 +33,9 @@ public record CacheSize(
                 total.plus(other.total),
                 unevictable.plus(other.unevictable),
                 evictionTombstones + other.evictionTombstones,
-                isAccurate && other.isAccurate);
+                Math.max(sparseness, other.sparseness),
+                isScanning || other.isScanning,
+                Math.min(measuredNanos, other.measuredNanos));
     }
 
     /** Returns whether the sample contains all values. */
@@ -35,5 +45,10 @@ public record CacheSize(
 
     public double evictableBytes() {
         return total.bytes() - unevictable.bytes();
+    }
+
+    /** Returns whether the sample is dense enough to enforce a limit; see {@link ShardSizes#refine}. */
+    public boolean isReliable() {
+        return sparseness <= RELIABLE_SPARSENESS;
     }
 }

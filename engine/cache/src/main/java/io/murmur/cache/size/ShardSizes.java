@@ -1,6 +1,7 @@
 package io.murmur.cache.size;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Sets;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.RangeTombstones;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +39,12 @@ public final class ShardSizes implements CellObserver {
     /** The target size of a cache's samples on all shards together, which gives a standard error of at most 1.6 %. */
     private static final int SAMPLE_SIZE = 4096;
 
-    private static final int TOMBSTONE_SAMPLE_SIZE = 128;
+    /** The caches without a limit of their own share this many sampled values equally, and {@link #SAMPLE_SIZE} by size. */
+    private static final int SHARED_SAMPLE_SIZE = 16_384;
 
-    /** The {@linkplain ThresholdSample#sparseness sparseness} up to which a sample can enforce a limit. */
+    private static final int MIN_SAMPLE_SIZE = 64;
+
+    /** The {@linkplain ThresholdSample#sparseness sparseness} up to which the standard error is below 2 %. */
     private static final double ACCURATE_SPARSENESS = 1.5;
 
     /** The sparseness up to which a sample suffices for statistics. */
@@ -55,7 +58,7 @@ public final class ShardSizes implements CellObserver {
     private final RangeTombstones rangeTombstones;
     private final UnusedQueues unusedQueues;
     private final NodeSizes node;
-    private final Map<String, CacheSize> published;
+
     private final Map<String, SampledCache> caches = new HashMap<>();
 
     /** The latest scan of all caches, or null before the first measurement. */
@@ -72,13 +75,11 @@ public final class ShardSizes implements CellObserver {
         this.rangeTombstones = rangeTombstones;
         this.unusedQueues = unusedQueues;
         this.node = node;
-        this.published = node.ofShard(settings.shard());
     }
 
     /** Forgets dropped caches, and scans again if this node has become a replica of more slots. */
     public void ringChanged() {
-        caches.keySet().retainAll(settings.caches().names());
-        published.keySet().retainAll(caches.keySet());
+        List.copyOf(Sets.difference(caches.keySet(), settings.caches().names())).forEach(this::forget);
         if (fullScan != null) {
             boolean hasGainedSlots = false;
             for (CacheSettings cache : settings.caches().all()) {
@@ -96,7 +97,7 @@ public final class ShardSizes implements CellObserver {
             scanAll();
         }
         CacheSize size = sampled(cache).measure(cache);
-        published.put(cache.name(), size);
+        node.publish(settings.shard(), cache.name(), size);
         return size;
     }
 
@@ -105,11 +106,9 @@ public final class ShardSizes implements CellObserver {
         return node.sum(cache, shard -> true);
     }
 
-    /** Starts a scan if this shard's sample is not {@linkplain CacheSize#isAccurate accurate}, because the cache has shrunk. */
+    /** Starts a scan if a cache has shrunk since it was sampled, and now needs an accurate size for its limit. */
     public void refine(CacheSettings cache) {
-        if (!published.getOrDefault(cache.name(), CacheSize.EMPTY).isAccurate()) {
-            sampled(cache).refine(ofNode(cache.name()).total());
-        }
+        sampled(cache).refine(cache, ofNode(cache.name()).total(), ACCURATE_SPARSENESS);
     }
 
     /** Counts each cache's keys in some slots. During a long scan, the result is extrapolated from the scanned slots. */
@@ -122,17 +121,17 @@ public final class ShardSizes implements CellObserver {
     }
 
     private CompletableFuture<KeyCount> count(CacheSettings cache, IntPredicate slots) {
-        CacheSize size = measure(cache);
+        // The first measurement may start a scan.
+        measure(cache);
         SizeScan scan = sampled(cache).scan();
-        Function<CacheSize, KeyCount> count = measured -> KeyCount.of(
-                Iterables.filter(
-                        measured.sample(), sampled -> slots.test(sampled.value().slot())),
-                scan.position(),
-                slots,
-                environment.clock().wallMillis());
-        return scan.isRunning()
-                ? scan.whenRepresentative().thenApply(ignored -> count.apply(measure(cache)))
-                : CompletableFuture.completedFuture(count.apply(size));
+        return scan.whenRepresentative()
+                .thenApply(ignored -> KeyCount.of(
+                        Iterables.filter(
+                                measure(cache).sample(),
+                                sampled -> slots.test(sampled.value().slot())),
+                        scan.position(),
+                        slots,
+                        environment.clock().wallMillis()));
     }
 
     /** Describes the value in a cell, or returns null if it has none or the value has expired. */
@@ -154,11 +153,11 @@ public final class ShardSizes implements CellObserver {
                 isPinned);
     }
 
-    /** Returns the value that counts for a cell. An intent contains up to two, of which only one will remain. */
+    /** Returns the value that counts for a cell. An intent's new value counts only once it is resolved. */
     private static Cell.@Nullable Live valueOf(@Nullable Cell cell) {
         TransactionLock intent = TransactionLock.of(cell);
         if (intent != null) {
-            return intent.previous() == null ? intent.next() : intent.previous();
+            return intent.previous();
         }
         return cell instanceof Cell.Live live ? live : null;
     }
@@ -188,9 +187,14 @@ public final class ShardSizes implements CellObserver {
     @Override
     public void lost(int firstSlot, int lastSlot) {
         if (fullScan != null) {
-            caches.clear();
+            List.copyOf(caches.keySet()).forEach(this::forget);
             scanAll();
         }
+    }
+
+    private void forget(String cache) {
+        caches.remove(cache);
+        node.publish(settings.shard(), cache, null);
     }
 
     private void scanAll() {
@@ -241,16 +245,25 @@ public final class ShardSizes implements CellObserver {
         private SlotSet slots;
         private @Nullable SizeScan refinement;
 
+        /** The size of both samples at which they are measured, and so thinned, although no caller asks for it. */
+        private int thinningSize = MIN_SAMPLE_SIZE;
+
         SampledCache(String name, SlotSet slots) {
             this.name = name;
             this.slots = slots;
-            this.values = new ThresholdSample(SAMPLE_SIZE, value -> hasExpired(value) || isHidden(value));
-            this.evictionTombstones = new ThresholdSample(TOMBSTONE_SAMPLE_SIZE, this::isHidden);
+            this.values = new ThresholdSample(value -> hasExpired(value) || isHidden(value));
+            this.evictionTombstones = new ThresholdSample(value -> mayBePurged(value) || isHidden(value));
         }
 
         private boolean hasExpired(ValueMetadata value) {
             return value.expiresAtMillis() != Cell.NEVER
                     && value.expiresAtMillis() <= environment.clock().wallMillis();
+        }
+
+        private boolean mayBePurged(ValueMetadata tombstone) {
+            return new Version(tombstone.timestamp(), environment.self()).wallMillis()
+                            + settings.minPurgeAge().toMillis()
+                    < environment.clock().wallMillis();
         }
 
         private boolean isHidden(ValueMetadata value) {
@@ -263,7 +276,7 @@ public final class ShardSizes implements CellObserver {
             boolean hasGained = !owned.minus(slots).isEmpty();
             if (hasGained) {
                 // The writes of a slot are ignored while it is not owned.
-                values.removeGone();
+                values.prune();
             }
             slots = owned;
             return hasGained;
@@ -275,13 +288,17 @@ public final class ShardSizes implements CellObserver {
             return values.contains(hash) || (value != null && values.admits(hash, CacheSizeLimit.bytesOf(key, value)));
         }
 
-        /** Updates a key from the storage, without counting an access. Omits the key if it cannot be read. */
+        /** Updates a key from the storage, without counting an access. Omits the key while it cannot be read. */
         void reread(Key key) {
             Storage storage = environment.storage();
             AccessCounters.AccessCount uses = storage.uses().of(key);
             storage.read(key, outcome -> {
                 storage.uses().set(uses);
                 update(key, outcome instanceof Storage.ReadOutcome.Found found ? found.cell() : null);
+                if (outcome instanceof Storage.ReadOutcome.Refused refused
+                        && refused.fault() == Storage.StorageFault.OVERLOADED) {
+                    environment.timers().after(SizeScan.RETRY_DELAY, () -> reread(key));
+                }
             });
         }
 
@@ -293,41 +310,83 @@ public final class ShardSizes implements CellObserver {
             Cell.Live value = valueOf(cell);
             if (cell != null && value != null && sample.admits(hash, CacheSizeLimit.bytesOf(key, value))) {
                 sample.put(key, describe(key, cell, value));
+                if (values.size() + evictionTombstones.size() > thinningSize) {
+                    thinningSize = Integer.MAX_VALUE;
+                    environment.timers().after(Duration.ZERO, this::thin);
+                }
+            }
+        }
+
+        private void thin() {
+            CacheSettings cache = settings.caches().get(name);
+            if (cache != null) {
+                ShardSizes.this.measure(cache);
             }
         }
 
         CacheSize measure(CacheSettings cache) {
-            Amount ofNode = values.total()
-                    .plus(node.sum(name, shard -> shard != settings.shard()).total());
-            values.thin(ofNode);
-            if (values.sparseness(ofNode) > MAX_SPARSENESS
-                    && !scan().isRunning()
-                    && (refinement == null || refinement.mayBeRepeated())) {
-                refine(ofNode);
-            }
-            Amount tombstones = evictionTombstones.total();
-            if (evictionTombstones.sparseness(tombstones) > MAX_SPARSENESS) {
-                evictionTombstones.densify(tombstones);
+            if (!isRefining()) {
+                values.countAdmitted();
             }
             CacheSizeLimit.Eviction policy = cache.sizeLimit().eviction();
             List<SampledValue> sample = values.values(
                     settings.caches().isBounded(cache) && policy.isAccessBased()
                             ? environment.storage().uses()
                             : AccessCounters.NONE);
+            Amount total = Amount.of(sample, sampled -> true);
+            Amount ofNode = total.plus(
+                    node.sum(name, shard -> shard != settings.shard()).total());
+            double sparseness = values.sparseness(ofNode, targetSize(cache, ofNode));
+            double tombstones = countEvictionTombstones();
+            thinningSize = MIN_SAMPLE_SIZE + (values.size() + evictionTombstones.size()) * 5 / 4;
+            values.thin(ofNode, targetSize(cache, ofNode));
+            if (!scan().isRunning() && (refinement == null || refinement.mayBeRepeated())) {
+                refine(cache, ofNode, MAX_SPARSENESS);
+            }
             return new CacheSize(
                     sample,
-                    Amount.of(sample, sampled -> true),
+                    total,
                     Amount.of(sample, sampled -> !sampled.value().isEvictableBy(policy)),
-                    tombstones.entries(),
-                    values.sparseness(ofNode) <= ACCURATE_SPARSENESS);
+                    tombstones,
+                    sparseness,
+                    scan().isRunning(),
+                    sample.isEmpty() ? Long.MAX_VALUE : environment.clock().monotonicNanos());
         }
 
-        void refine(Amount ofNode) {
-            if (refinement == null || !refinement.isRunning()) {
-                values.densify(ofNode);
+        private double targetSize(CacheSettings cache, Amount ofNode) {
+            double shared = Math.max(
+                    (double) SHARED_SAMPLE_SIZE / caches.size(),
+                    SAMPLE_SIZE * ofNode.bytes() / Math.max(1, node.totalBytes()));
+            return cache.sizeLimit().isBounded() ? SAMPLE_SIZE : Math.clamp(shared, MIN_SAMPLE_SIZE, SAMPLE_SIZE);
+        }
+
+        /** Never scans, because a number that is too low only delays an eviction by age. */
+        private double countEvictionTombstones() {
+            Amount total = Amount.of(evictionTombstones.values(AccessCounters.NONE), sampled -> true);
+            evictionTombstones.thin(total, MIN_SAMPLE_SIZE);
+            if (evictionTombstones.sparseness(total, MIN_SAMPLE_SIZE) > MAX_SPARSENESS) {
+                evictionTombstones.densify(total, MIN_SAMPLE_SIZE);
+                evictionTombstones.countAdmitted();
+            }
+            return total.entries();
+        }
+
+        /** Makes the sample denser if its sparseness exceeds a maximum. */
+        void refine(CacheSettings cache, Amount ofNode, double maxSparseness) {
+            double sparseness = values.sparseness(ofNode, targetSize(cache, ofNode));
+            if (sparseness > maxSparseness && !isRefining()) {
+                values.densify(ofNode, targetSize(cache, ofNode));
+                if (sparseness > CacheSize.RELIABLE_SPARSENESS) {
+                    // A size that is too low is better than one that may be far too high.
+                    values.countAdmitted();
+                }
                 refinement = newScan(name);
                 refinement.start(slots);
             }
+        }
+
+        private boolean isRefining() {
+            return refinement != null && refinement.isRunning();
         }
 
         /** Returns the scan that determines up to which slot the sample is complete. */

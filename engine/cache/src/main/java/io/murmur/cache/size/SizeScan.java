@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SizeScan {
 
     private static final Duration STEP_PAUSE = Duration.ofMillis(1);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    static final Duration RETRY_DELAY = Duration.ofSeconds(1);
     private static final int STEP_ENTRIES = 512;
     private static final int STEP_BYTES = 1 << 20;
 

@@ -25,97 +25,118 @@ final class ThresholdSample {
     /** Longer keys are not retained, so that they do not determine the memory use. */
     private static final int MAX_KEY_BYTES = 160;
 
-    /** Thinning leaves up to twice the target size: one part for the number of values, and one for their bytes. */
-    private static final int MAX_SIZE_FACTOR = 3;
-
     private record Entry(@Nullable Key key, ValueMetadata value) {}
 
-    private final int targetSize;
+    /**
+     * The probabilities of inclusion.
+     *
+     * @param maxWeight the maximum number of values that a sampled one represents
+     */
+    private record Rate(double maxWeight, double thresholdBytes) {
+        static final Rate ALL = new Rate(1, 0);
+
+        double weightOf(long bytes) {
+            return Math.max(1, Math.min(maxWeight, thresholdBytes / bytes));
+        }
+
+        boolean includes(long hash, long bytes) {
+            return (hash >>> 11) * 0x1p-53 * weightOf(bytes) < 1;
+        }
+
+        Rate thinnedFor(Amount total, double targetSize) {
+            return total.entries() <= targetSize
+                    ? this
+                    : new Rate(
+                            Math.max(maxWeight, total.entries() / targetSize),
+                            Math.max(thresholdBytes, total.bytes() / targetSize));
+        }
+    }
+
     private final Predicate<ValueMetadata> isGone;
     private final Map<Long, Entry> byHash = new LinkedHashMap<>();
 
-    /** The maximum number of values that a sampled one represents. */
-    private double maxWeight = 1;
+    /** The rates at which values are stored and counted. They differ while the sample is being made denser. */
+    private Rate admitted = Rate.ALL;
 
-    private double thresholdBytes;
+    private Rate counted = Rate.ALL;
 
     /**
-     * Creates an empty sample.
+     * Creates an empty sample, which admits all values until it is thinned.
      *
      * @param isGone selects the values that have disappeared without a write, for example by expiry
      */
-    ThresholdSample(int targetSize, Predicate<ValueMetadata> isGone) {
-        this.targetSize = targetSize;
+    ThresholdSample(Predicate<ValueMetadata> isGone) {
         this.isGone = isGone;
-    }
-
-    private double weightOf(long bytes) {
-        return Math.max(1, Math.min(maxWeight, thresholdBytes / bytes));
     }
 
     /** Returns whether a value belongs in the sample. */
     boolean admits(long hash, long bytes) {
-        return (hash >>> 11) * 0x1p-53 * weightOf(bytes) < 1;
+        return admitted.includes(hash, bytes) || counted.includes(hash, bytes);
     }
 
     boolean contains(long hash) {
         return byHash.containsKey(hash);
     }
 
+    int size() {
+        return byHash.size();
+    }
+
     /** Adds or replaces a value that the sample {@link #admits}. */
     void put(Key key, ValueMetadata value) {
         byHash.put(value.hash(), new Entry(key.bytes().length <= MAX_KEY_BYTES ? key : null, value));
-        if (byHash.size() > MAX_SIZE_FACTOR * targetSize) {
-            thin(total());
-        }
     }
 
     void remove(long hash) {
         byHash.remove(hash);
     }
 
-    void removeGone() {
-        byHash.values().removeIf(entry -> isGone.test(entry.value));
-    }
-
-    Amount total() {
-        return Amount.of(values(AccessCounters.NONE), sampled -> true);
+    /** Removes the values that are gone or no longer admitted. */
+    void prune() {
+        byHash.values().removeIf(entry -> isGone.test(entry.value) || !admits(entry.value.hash(), entry.value.bytes()));
     }
 
     /** Returns a snapshot of the values that still exist. */
     List<SampledValue> values(AccessCounters counters) {
-        removeGone();
+        prune();
         List<SampledValue> values = new ArrayList<>(byHash.size());
         for (Entry entry : byHash.values()) {
-            AccessCounters.AccessCount count = entry.key == null ? null : counters.of(entry.key);
-            values.add(new SampledValue(
-                    entry.key,
-                    entry.value,
-                    weightOf(entry.value.bytes()),
-                    count != null && count.uses() > 0,
-                    count == null || count.isOnProbation()));
+            if (counted.includes(entry.value.hash(), entry.value.bytes())) {
+                AccessCounters.AccessCount count = entry.key == null ? null : counters.of(entry.key);
+                values.add(new SampledValue(
+                        entry.key,
+                        entry.value,
+                        counted.weightOf(entry.value.bytes()),
+                        count != null && count.uses() > 0,
+                        count != null && count.isOnProbation()));
+            }
         }
         return values;
     }
 
-    /** Lowers the probabilities, if they are higher than a set of this size needs. The set may have other parts. */
-    void thin(Amount total) {
-        if (total.entries() > targetSize) {
-            maxWeight = Math.max(maxWeight, total.entries() / targetSize);
-            thresholdBytes = Math.max(thresholdBytes, total.bytes() / targetSize);
-            byHash.values().removeIf(entry -> !admits(entry.value.hash(), entry.value.bytes()));
-        }
+    /**
+     * Lowers the probabilities, if they are higher than a set of this size needs. The samples of all its parts then have
+     * once to twice the target size together.
+     */
+    void thin(Amount total, double targetSize) {
+        admitted = admitted.thinnedFor(total, targetSize);
+        counted = counted.thinnedFor(total, targetSize);
     }
 
     /** Returns the factor by which the sample is too small for a set that has shrunk to this size, or 0 if it is complete. */
-    double sparseness(Amount total) {
-        return maxWeight == 1 ? 0 : targetSize * Math.max(maxWeight / total.entries(), thresholdBytes / total.bytes());
+    double sparseness(Amount total, double targetSize) {
+        return counted.equals(Rate.ALL)
+                ? 0
+                : targetSize * Math.max(counted.maxWeight / total.entries(), counted.thresholdBytes / total.bytes());
     }
 
-    /** Raises the probabilities for a set of this size. The totals are too low until all values have been offered again. */
-    void densify(Amount total) {
-        maxWeight = 1;
-        thresholdBytes = 0;
-        thin(total);
+    /** Admits enough values for a set of this size, but does not count the additional ones yet. */
+    void densify(Amount total, double targetSize) {
+        admitted = Rate.ALL.thinnedFor(total, targetSize);
+    }
+
+    /** Counts all admitted values. The totals are too low until all values have been offered since {@link #densify}. */
+    void countAdmitted() {
+        counted = admitted;
     }
 }

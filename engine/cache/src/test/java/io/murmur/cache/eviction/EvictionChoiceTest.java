@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,9 +51,15 @@ class EvictionChoiceTest {
                         i >= firstOnProbation))
                 .toList();
         CacheSize size =
-                new CacheSize(sample, Amount.of(sample, sampled -> true), Amount.ZERO, evictionTombstones, true);
+                new CacheSize(sample, Amount.of(sample, sampled -> true), Amount.ZERO, evictionTombstones, 0, false, 0);
         return new EvictionChoice(
-                policy, size, LimitUsage.of(size, new CacheSizeLimit(maxBytes, Long.MAX_VALUE, policy), 0), wallMillis);
+                policy,
+                size,
+                LimitUsage.of(
+                        size,
+                        new CacheSizeLimit(maxBytes, Long.MAX_VALUE, policy),
+                        NodeUsage.of(List.of(size), Long.MAX_VALUE)),
+                wallMillis);
     }
 
     private List<Integer> victims(Eviction policy) {
@@ -125,5 +132,16 @@ class EvictionChoiceTest {
     void evictsNearlyExpiredValuesLast() {
         wallMillis = 79_100;
         assertThat(victims(Eviction.TTL)).startsWith(899).doesNotContain(999);
+    }
+
+    @Test
+    void nodeLimitConstrainsOnlyTheLargestCaches() {
+        List<CacheSize> caches = Stream.of(110, 700, 510)
+                .map(total -> new CacheSize(List.of(), new Amount(2, total), new Amount(1, 10), 0, 0, false, 0))
+                .toList();
+
+        assertThat(NodeUsage.of(caches, 1_030).maxEvictableBytes()).isEqualTo(450);
+        assertThat(NodeUsage.of(caches, 1_230).maxEvictableBytes()).isEqualTo(600);
+        assertThat(NodeUsage.of(caches, 30).isFull()).isTrue();
     }
 }

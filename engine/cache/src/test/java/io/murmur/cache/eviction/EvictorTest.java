@@ -193,15 +193,15 @@ class EvictorTest {
         runEviction();
         bench.storage.merge(Key.of("small", "more"), ShardTestBench.live(ShardTestBench.WALL_MILLIS, "value"));
         bench.advance(Duration.ofSeconds(25));
-        assertThat(bench.shard.isFull("small")).isFalse();
+        assertThat(bench.shard.isFull(Key.of("small", "key"))).isFalse();
         bench.advance(Duration.ofSeconds(10));
 
-        assertThat(bench.shard.isFull("small")).isTrue();
+        assertThat(bench.shard.isFull(Key.of("small", "key"))).isTrue();
         assertThat(bench.storage.held.keySet()).noneMatch(RangeTombstone::isKey);
 
         bench.dead.clear();
         bench.advance(SEVERAL_CHECKS);
-        assertThat(bench.shard.isFull("small")).isFalse();
+        assertThat(bench.shard.isFull(Key.of("small", "key"))).isFalse();
     }
 
     @Test
@@ -343,8 +343,11 @@ class EvictorTest {
 
         for (int second = 0; second < 12; second++) {
             alone.storage.used.clear();
-            keys.forEach(
-                    key -> alone.storage.used.add(new AccessCounters.AccessCount(key, AccessCounters.MAX_USES, true)));
+            alone.storage.used.add(new AccessCounters.AccessCount(watched, AccessCounters.MAX_USES, true));
+            // The watched value becomes the oldest again.
+            keys.subList(1, VALUES)
+                    .forEach(key -> alone.storage.merge(
+                            key, ShardTestBench.live(alone.clock().wallMillis(), "new")));
             Cell before = alone.storage.held.get(watched);
             long beforeMillis = alone.clock().wallMillis();
             alone.advance(Duration.ofSeconds(1));

@@ -72,7 +72,7 @@ class ShardSizesTest {
         measure();
         for (int round = 0; round < 2; round++) {
             store(prefix, MANY, index -> (long) (100 * Math.pow(random.nextDouble(), -1 / shape)));
-            CacheSize size = sizes.measure(CacheBench.CACHE);
+            CacheSize size = measure();
 
             assertThat(size.total().bytes()).isCloseTo(exactBytes(), withinPercentage(5));
             assertThat(size.total().entries()).isCloseTo(MANY, withinPercentage(5));
@@ -105,6 +105,7 @@ class ShardSizesTest {
                     null,
                     new Cell.Live(cell(0).version(), bench.clock().wallMillis() + 1, cell(0).value()));
         }
+        assertThat(sizes.measure(CacheBench.CACHE).total().entries()).isEqualTo(MANY);
         store("key-", 7, index -> 100);
         bench.advance(Duration.ofMillis(1));
 
@@ -159,5 +160,21 @@ class ShardSizesTest {
 
         assertThat(count.keys()).isCloseTo(2_001, withinPercentage(10));
         assertThat((double) count.bytes()).isCloseTo(exactBytes(), withinPercentage(1));
+    }
+
+    @Test
+    void keepsItsEstimateWhileRefiningTheSample() {
+        measure();
+        store("key-", 10_000, index -> 100);
+        measure();
+        IntStream.range(0, 6_000)
+                .forEach(index ->
+                        bench.storage.merge(Key.of("cache", "key-" + index), new Cell.Tombstone(cell(0).version())));
+        Amount before = measure().total();
+
+        sizes.refine(CacheBench.CACHE);
+
+        assertThat(sizes.measure(CacheBench.CACHE).total()).isEqualTo(before);
+        assertThat(measure().sample()).hasSizeGreaterThan(3_800);
     }
 }

@@ -6,8 +6,10 @@ import io.murmur.cache.CacheBench;
 import io.murmur.cache.size.NodeSizes;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.CacheSizeLimit;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientRequest;
@@ -17,12 +19,14 @@ import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the hit forecast of a node with four shards, 800 values and a limit of 1,000 entries. */
-class ShardedForecastTest {
+/** Tests a node with four shards, 800 values and a limit of 1,000 entries. */
+class SeveralShardsTest {
 
     private static final int SHARDS = 4;
     private static final int STORED_VALUES = 800;
@@ -72,5 +76,26 @@ class ShardedForecastTest {
                 .flatMap(shard -> shard.cache.usageByCache().values().stream())
                 .reduce(CacheUsage.NONE, CacheUsage::plus);
         assertThat(total.forecast()).isEqualTo(new CacheUsage.Forecast(2L * read, hitsOfHalf, read));
+    }
+
+    @Test
+    void doesNotCountDeletedValueTogetherWithItsReplacementOnAnotherShard() {
+        IntFunction<List<Key>> keysOfShard = shard -> IntStream.range(0, STORED_VALUES)
+                .mapToObj(number -> Key.inSlot("cache", KeyKind.ENTRY, ring.firstSlot(shard), "key-" + number))
+                .toList();
+        CacheBench first = shards.get(0);
+        CacheBench second = shards.get(1);
+        keysOfShard.apply(0).forEach(key -> first.storage.merge(key, ShardTestBench.live(5_000, "value")));
+        shards.forEach(shard -> shard.adopt(ring));
+        shards.forEach(shard -> shard.advance(Duration.ofMillis(500)));
+
+        keysOfShard
+                .apply(0)
+                .forEach(key -> first.storage.merge(
+                        key, new Cell.Tombstone(ShardTestBench.version(6_000, ShardTestBench.SELF))));
+        keysOfShard.apply(1).forEach(key -> second.storage.merge(key, ShardTestBench.live(1, "value")));
+        second.advance(Duration.ofMillis(500));
+
+        assertThat(second.storage.writes).isZero();
     }
 }

@@ -1,0 +1,50 @@
+package io.murmur.cache.eviction;
+
+import io.murmur.cluster.message.FullCaches;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.quorum.common.QuorumEnvironment;
+import java.util.List;
+
+/**
+ * Reports this node's full caches to the other nodes of its region, if they store other keys and so may not be full
+ * themselves. Confined to the shard's thread.
+ */
+final class FullCacheReporter {
+
+    private static final long REPEAT_NANOS = FullCaches.VALIDITY.toNanos() / 5;
+
+    private final QuorumEnvironment environment;
+    private List<String> reported = List.of();
+    private long reportedNanos;
+
+    FullCacheReporter(QuorumEnvironment environment) {
+        this.environment = environment;
+    }
+
+    /** Sends the list if it has changed, or must be repeated. */
+    void report(List<CacheSettings> fullCaches) {
+        Ring ring = environment.ring().current();
+        if (ring.version() < ClusterVersion.V6 || (fullCaches.isEmpty() && reported.isEmpty())) {
+            return;
+        }
+        List<NodeId> peers = ring.members().stream()
+                .filter(member -> member.region().equals(ring.regionOf(environment.self()))
+                        && !member.id().equals(environment.self()))
+                .map(Member::id)
+                .toList();
+        List<String> names = fullCaches.stream()
+                .filter(cache -> cache.replicas() <= peers.size())
+                .map(CacheSettings::name)
+                .toList();
+        long now = environment.clock().monotonicNanos();
+        if (!names.equals(reported) || (!names.isEmpty() && now - reportedNanos > REPEAT_NANOS)) {
+            reported = names;
+            reportedNanos = now;
+            peers.forEach(peer -> environment.network().send(peer, new FullCaches(0, names)));
+        }
+    }
+}
