@@ -216,7 +216,8 @@ public final class EngineShard {
         ViewCoordinator.Reader reader =
                 (get, sinceNanos, waits, reply) -> coordinate(get, sinceNanos, Requester.unknown(waits), reply);
         this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, reader);
-        this.commits = new CommitCoordinator(loop, clock, rings, quorumSettings, quorum.limits(), pages);
+        this.commits = new CommitCoordinator(
+                loop, clock, rings, quorum.plans()::localRegion, quorumSettings, quorum.limits(), pages);
         long previewBytes =
                 settings.pages().previewBytes() / environment.shards().size();
         this.previews =
@@ -434,6 +435,7 @@ public final class EngineShard {
             }
             if (isSweepingEnabled) {
                 sweeper.start();
+                quorum.decisionSweeper().start();
             }
             hints.open(sync::markForRepair);
         }
@@ -456,6 +458,7 @@ public final class EngineShard {
      */
     void stopHints(Runnable callback) {
         sweeper.stop();
+        quorum.decisionSweeper().stop();
         quorum.hintLateReplicas();
         hints.stop(callback);
     }

@@ -89,7 +89,7 @@ public interface EngineTestHooks {
         return observer;
     }
 
-    /** Returns whether unreachable pages are deleted. */
+    /** Returns whether unreachable pages and old decision records are deleted. */
     default boolean isSweepingEnabled() {
         return true;
     }

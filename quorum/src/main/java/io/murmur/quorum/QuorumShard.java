@@ -56,6 +56,7 @@ import io.murmur.quorum.replica.DigestComparison;
 import io.murmur.quorum.replica.LastChanges;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.replica.WriteAcknowledgements;
+import io.murmur.quorum.transaction.DecisionSweeper;
 import io.murmur.quorum.transaction.TransactionCoordinator;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.quorum.write.WriteCoordinator;
@@ -75,6 +76,7 @@ public final class QuorumShard {
     private final ClockGate clockGate;
     private final CasCoordinator atomics;
     private final TransactionCoordinator transactions;
+    private final DecisionSweeper decisionSweeper;
     private final WriteBatcher batches;
     private final ReadCoordinator reads;
     private final WriteCoordinator writes;
@@ -104,6 +106,7 @@ public final class QuorumShard {
         this.batches = new WriteBatcher(context, this::sendReads);
         this.atomics = new CasCoordinator(context, batches, this::resolveLock);
         this.transactions = new TransactionCoordinator(context, this::router, this::sendBatches);
+        this.decisionSweeper = new DecisionSweeper(transactions);
         this.reads = new ReadCoordinator(context, replica, atomics, batches::sendBeforeReading);
         this.writes = new WriteCoordinator(context, replica, atomics, batches);
         this.coordinator = new Coordinator(context, reads, writes, atomics);
@@ -429,6 +432,11 @@ public final class QuorumShard {
     /** Sets the listener that is notified of each cleared partition; see {@link WriteCoordinator#setClearListener}. */
     public void setClearListener(BiConsumer<Key, ClientReply.Written> listener) {
         writes.setClearListener(listener);
+    }
+
+    /** Returns the component that deletes old decision records. */
+    public DecisionSweeper decisionSweeper() {
+        return decisionSweeper;
     }
 
     /** Returns the replicas of each partition and their liveness, as this shard sees them. */

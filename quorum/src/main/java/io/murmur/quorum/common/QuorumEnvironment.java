@@ -9,6 +9,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.random.RandomGenerator;
 
 /**
@@ -28,4 +29,15 @@ public record QuorumEnvironment(
         Liveness liveness,
         RandomGenerator random,
         RingSource ring,
-        Hints hints) {}
+        Hints hints) {
+
+    /** Returns whether this node is the first owner of a partition that it considers alive. */
+    public boolean isFirstLiveReplica(Ring current, int partition) {
+        for (NodeId owner : current.owners(partition)) {
+            if (owner.equals(self) || liveness.isAlive(owner)) {
+                return owner.equals(self);
+            }
+        }
+        return false;
+    }
+}

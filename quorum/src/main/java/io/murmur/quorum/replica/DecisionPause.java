@@ -6,6 +6,7 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import java.time.Duration;
@@ -13,14 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pauses transaction commits on a shard's replica, so that a backup contains each transaction completely or not at all.
- * Requests that store a decision are delayed, as if by a slow network. Use it only on the
- * shard's thread.
+ * Requests that store or delete a decision are delayed, as if by a slow network. Use it only on the shard's thread.
  *
  * <p>All nodes of a backup pause from before the first snapshot until after the last, and every majority of replicas
  * includes one of them. A transaction that takes effect before the last snapshot was therefore decided before the
- * first, and the backup has its intents and decision, or its final values: a decision record is reused only after a
- * majority has stored those. Any other transaction leaves at most intents, from which {@code BackupValueResolver}
- * recovers the previous values.
+ * first, and the backup has its intents and decision, or its final values: a decision record is reused or deleted only
+ * after a majority has stored those. Any other transaction leaves at most intents, from which {@code
+ * BackupValueResolver} recovers the previous values.
  *
  * <p>Writes of collection pages are delayed too. A root keeps its new pages inline until a majority has stored them, so
  * each page of a root in the backup is inline, or was stored before the pause. Pages are deleted only when they have
@@ -88,17 +88,19 @@ public final class DecisionPause implements CellObserver {
     /** Returns whether a request has to wait for the end of the pause. */
     boolean delays(PeerRequest request) {
         return timeoutTimer != null
-                && ((request instanceof PeerRequest.Accept accept && isDecision(accept.cell()))
+                && ((request instanceof PeerRequest.Accept accept && changesDecision(accept.key(), accept.cell()))
                         || (request instanceof PeerRequest.Write write
-                                && (isDecision(write.cell()) || isPage(write.key(), write.cell()))));
+                                && (changesDecision(write.key(), write.cell()) || isPage(write.key(), write.cell()))));
     }
 
     private static boolean isPage(Key key, Cell cell) {
         return SystemCache.is(key.cache()) && cell instanceof Cell.Live;
     }
 
-    private static boolean isDecision(Cell cell) {
-        return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.DECISION;
+    private static boolean changesDecision(Key key, Cell cell) {
+        return cell instanceof Cell.Live live
+                ? live.kind() == TypedValue.Kind.DECISION
+                : key.kind() == KeyKind.DECISION;
     }
 
     @Override
@@ -109,7 +111,7 @@ public final class DecisionPause implements CellObserver {
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
         // A repair may store pages during the pause, because that does not count as an acknowledgement.
-        if (isIntact && (isDecision(written) || (timeoutTimer == null && SystemCache.is(key.cache())))) {
+        if (isIntact && (changesDecision(key, written) || (timeoutTimer == null && SystemCache.is(key.cache())))) {
             isIntact = false;
         }
     }

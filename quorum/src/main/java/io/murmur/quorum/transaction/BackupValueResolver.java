@@ -24,7 +24,7 @@ public final class BackupValueResolver {
         if (lock == null) {
             return cell instanceof Cell.Live live && live.kind() != TypedValue.Kind.DECISION ? live : null;
         }
-        Decide decision = Decide.of(others.get(lock.decisionKey()));
+        Decision decision = Decision.in(others.get(lock.decisionKey()));
         return lock.outcome(decision != null && decision.commits(lock.transactionId()));
     }
 }

@@ -151,7 +151,7 @@ final class CommitPhase implements Phase {
                     : LockAction.UNLOCK_UNCHANGED;
             transaction.participants().changeLocks(action);
         }
-        coordinator.decisions().commit(lease, WaitRecorder.all(transaction.calls()), outcome -> {
+        coordinator.decisions().commit(lease, changes.keySet(), WaitRecorder.all(transaction.calls()), outcome -> {
             switch (outcome) {
                 case CasOutcome.Done<Boolean> done when done.result() -> onCommitted(done.holders());
                 case CasOutcome.Done<Boolean> ignored -> transaction.retry();

@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
@@ -11,13 +12,18 @@ import io.murmur.model.KeyKind;
 import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumCounter;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -27,11 +33,16 @@ import java.util.function.Consumer;
  *
  * <p>A shard reuses its records, which leaves no tombstones. It does so only when no intent of a committed transaction
  * is left. An intent whose record holds a later transaction is therefore aborted.
+ *
+ * <p>The {@link DecisionSweeper} deletes old records under the same condition. A transaction must therefore be decided
+ * within the {@link #commitWindow}.
  */
 final class DecisionRecords {
 
     /** The cache of the records. It is never cleared, evicted or dropped, and has as many replicas as any cache. */
-    private static final String CACHE = SystemCache.of(Caches.FUNCTIONS);
+    static final String CACHE = SystemCache.of(Caches.FUNCTIONS);
+
+    private static final Duration MAX_COMMIT_WINDOW = Duration.ofMinutes(1);
 
     /** A record in use by a transaction, whose id is higher than those of the record's earlier transactions. */
     record Lease(Key key, Consistency level, Version transactionId) {}
@@ -41,6 +52,9 @@ final class DecisionRecords {
 
     private final TransactionCoordinator coordinator;
     private final Map<Pool, Deque<Key>> freeRecords = new HashMap<>();
+
+    /** The last lease of each free record that has not been deleted since. */
+    private final Map<Key, Lease> undeleted = new LinkedHashMap<>();
 
     DecisionRecords(TransactionCoordinator coordinator) {
         this.coordinator = coordinator;
@@ -58,7 +72,20 @@ final class DecisionRecords {
             String name = Long.toHexString(id.node().low()) + "-" + Long.toHexString(id.timestamp());
             key = Key.inSlot(CACHE, KeyKind.DECISION, slot, name);
         }
+        undeleted.remove(key);
         return new Lease(key, level, id);
+    }
+
+    /** Returns a key above all records of a slot, whose names are hexadecimal. */
+    static Key upperBound(int slot) {
+        return Key.inSlot(CACHE, KeyKind.DECISION, slot, "g");
+    }
+
+    /** Returns the maximum age of a transaction's id at its commit. All nodes have the same value. */
+    Duration commitWindow() {
+        return Comparators.min(
+                MAX_COMMIT_WINDOW,
+                coordinator.context().settings().minPurgeAge().dividedBy(2));
     }
 
     /** Returns the key that most requests use or wait for, so that they depend on no partition but their own. */
@@ -78,27 +105,72 @@ final class DecisionRecords {
 
     void free(Lease lease) {
         pool(lease.key().slot(), lease.level()).add(lease.key());
+        undeleted.put(lease.key(), lease);
+    }
+
+    /** Returns the last leases of the free records that have yet to be deleted. */
+    List<Lease> undeleted() {
+        return List.copyOf(undeleted.values());
+    }
+
+    /** Notes that a record has been deleted. It stays in its pool, because a new name would add a tombstone. */
+    void onDeleted(Lease lease) {
+        undeleted.remove(lease.key(), lease);
     }
 
     private Deque<Key> pool(int slot, Consistency level) {
         return freeRecords.computeIfAbsent(new Pool(slot, level), ignored -> new ArrayDeque<>());
     }
 
-    /** Commits a transaction, unless it has been aborted. Reports whether it is committed. */
-    void commit(Lease lease, WaitRecorder waits, Consumer<CasOutcome<Boolean>> callback) {
-        coordinator.update(lease.key(), lease.level(), new Decide(lease.transactionId(), true), waits, callback);
+    /**
+     * Commits a transaction that has intents in {@code keys}, unless it has been aborted. Reports whether it is
+     * committed.
+     */
+    void commit(Lease lease, Collection<Key> keys, WaitRecorder waits, Consumer<CasOutcome<Boolean>> callback) {
+        Ring ring = coordinator.context().environment().ring().current();
+        Decision decision = ring.version() >= ClusterVersion.V6
+                ? Decision.commit(lease.transactionId(), ring.epoch(), keys)
+                : Decision.of(lease.transactionId(), true);
+        decideOwn(lease, decision, waits, callback);
     }
 
     /** Aborts the transaction of an intent, unless it has committed. Reports whether it is committed. */
     void abortIfUndecided(TransactionLock intent, Consumer<CasOutcome<Boolean>> callback) {
+        coordinator.context().counters().increment(QuorumCounter.TRANSACTION_RECOVERIES);
         Consistency level = intent.levelFrom(coordinator.context().plans().localRegion());
-        abortIfUndecided(new Lease(intent.decisionKey(), level, intent.transactionId()), callback);
+        coordinator.update(
+                intent.decisionKey(),
+                level,
+                step(Decision.of(intent.transactionId(), false)),
+                WaitRecorder.NONE,
+                callback);
     }
 
-    /** Aborts a transaction, unless it has committed. Reports whether it is committed. */
+    /** Aborts a transaction of this shard, unless it has committed. Reports whether it is committed. */
     void abortIfUndecided(Lease lease, Consumer<CasOutcome<Boolean>> callback) {
         coordinator.context().counters().increment(QuorumCounter.TRANSACTION_RECOVERIES);
-        coordinator.update(
-                lease.key(), lease.level(), new Decide(lease.transactionId(), false), WaitRecorder.NONE, callback);
+        decideOwn(lease, Decision.of(lease.transactionId(), false), WaitRecorder.NONE, callback);
+    }
+
+    /**
+     * Decides for a coordinator, which runs an aborted transaction again. A late abort is reported as an unknown
+     * outcome, because it may follow a commit whose record has been deleted.
+     */
+    private void decideOwn(Lease lease, Decision decision, WaitRecorder waits, Consumer<CasOutcome<Boolean>> callback) {
+        Decide step = step(decision);
+        coordinator.update(lease.key(), lease.level(), step, waits, outcome -> {
+            boolean isUnknown = outcome instanceof CasOutcome.Done<Boolean> done
+                    && !done.result()
+                    && step.isLate(
+                            Objects.requireNonNullElse(done.version(), Version.ZERO),
+                            coordinator.context().wallMillis());
+            callback.accept(isUnknown ? new CasOutcome.Failed<>(TransactionCall.IN_DOUBT) : outcome);
+        });
+    }
+
+    /** Returns the atomic operation that stores a decision. */
+    Decide step(Decision decision) {
+        return new Decide(
+                decision, decision.transactionId().wallMillis() + commitWindow().toMillis());
     }
 }

@@ -46,7 +46,7 @@ final class TransactionCall<R> implements WaitRecorder {
     static final Failure TOO_MANY_KEYS = new Failure.BadRequest("a transaction or script can access at most "
             + TransactionFunction.MAX_KEYS + " keys; it had no effect, so split it into smaller steps");
 
-    private static final Failure IN_DOUBT = Failure.Timeout.of(Cause.COMMIT).withEffect(Effect.UNKNOWN);
+    static final Failure IN_DOUBT = Failure.Timeout.of(Cause.COMMIT).withEffect(Effect.UNKNOWN);
 
     /** The time after which even a request that makes progress fails. */
     private static final long MAX_NANOS = Duration.ofMinutes(1).toNanos();

@@ -3,7 +3,6 @@ package io.murmur.quorum.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.TransactionLock;
-import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -28,9 +27,9 @@ final class BackupValueResolverTest {
     }
 
     private static Cell.Live decision(long transactionId, boolean isCommit) {
-        UpdateFunction.Update<Boolean> stored =
-                new Decide(new Version(transactionId, COORDINATOR), isCommit).apply(null, 0);
-        return cell(transactionId + 1, ((UpdateFunction.Update.Put<Boolean>) stored).value());
+        return cell(
+                transactionId + 1,
+                Decision.of(new Version(transactionId, COORDINATOR), isCommit).value());
     }
 
     /** Resolves an intent of transaction 5. */

@@ -429,7 +429,7 @@ final class MurmurProcess implements SimulatedProcess {
 
         @Override
         public boolean isSweepingEnabled() {
-            return profile.hasCollections();
+            return profile.hasSweepers();
         }
 
         @Override

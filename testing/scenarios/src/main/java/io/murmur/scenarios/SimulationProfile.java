@@ -168,8 +168,13 @@ enum SimulationProfile {
         return this == QUEUES || this == BOUNDED_QUEUES || this == BYTES_QUEUES;
     }
 
-    boolean hasCollections() {
+    private boolean hasCollections() {
         return this == PAGED || hasQueues() || this == PAGED_WITHOUT_REPAIR || this == PAGED_BYTES;
+    }
+
+    /** Returns whether unreachable pages and old decision records are deleted. */
+    boolean hasSweepers() {
+        return hasCollections() || this == LOST_LOCKS || this == REGIONAL;
     }
 
     /** Returns whether anti-entropy is enabled. */

@@ -32,6 +32,7 @@ import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.transaction.Decide;
+import io.murmur.quorum.transaction.DecisionSweeper;
 import io.murmur.quorum.transaction.LockResolver;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
@@ -124,12 +125,12 @@ final class TransactionMutants {
     /** A node that finds an abandoned intent aborts its transaction even if that has committed. */
     static final Mutant ABORT_OVERWRITES_COMMIT = new Mutant(
             "TransactionSafetyTest#commitSurvivesItsCoordinatorAndAClearOfAnotherCache",
-            onStep(Decide.class, it -> !it.isCommit() ? onAbsentKey(it) : it));
+            onStep(Decide.class, it -> !it.decision().isCommit() ? onAbsentKey(it) : it));
 
     /** A coordinator commits a transaction that another node has aborted. */
     static final Mutant COMMIT_OVERWRITES_ABORT = new Mutant(
             "TransactionSafetyTest#abortedTransactionCannotCommit",
-            onStep(Decide.class, it -> it.isCommit() ? onAbsentKey(it) : it));
+            onStep(Decide.class, it -> it.decision().isCommit() ? onAbsentKey(it) : it));
 
     /** A decision record is reused although an intent of its committed transaction is left. */
     static final Mutant REUSE_RECORD_BEFORE_RELEASE =
@@ -137,6 +138,37 @@ final class TransactionMutants {
                 @Override
                 Key mutateStepKey(Key key, UpdateFunction<?> step) {
                     return step instanceof LockResolver.Release ? Key.of(key.cache(), "without an intent") : key;
+                }
+            });
+
+    /** Decision records are never deleted. */
+    static final Mutant KEEP_DECISION_RECORDS = new Mutant(
+            "DecisionSweepTest#recordsDoNotAccumulateOverRestarts",
+            onStep(DecisionSweeper.Delete.class, Mutations::onAbsentKey));
+
+    /** The sweeper deletes a record that a later transaction has reused. */
+    static final Mutant DELETE_REUSED_RECORD = new Mutant(
+            "DecisionSweepTest#staleReplicaDoesNotDeleteALaterCommit",
+            onStep(
+                    DecisionSweeper.Delete.class,
+                    it -> new DecisionSweeper.Delete(it.transactionId().later(60_000))));
+
+    /** The sweeper completes a transaction whose commit only its own replica has stored. */
+    static final Mutant TRUST_LOCAL_COMMIT =
+            new Mutant("DecisionSweepTest#commitOnAMinorityIsNotCompleted", onStep(Decide.class, it ->
+                    (UpdateFunction<Boolean>) (current, wallMillis) -> new UpdateFunction.Update.Keep<>(true)));
+
+    /** A transaction commits although it is so old that its abort may have been deleted. */
+    static final Mutant COMMIT_AT_ANY_AGE = new Mutant(
+            "DecisionSweepTest#transactionCannotCommitAfterItsAbortIsDeleted",
+            onStep(Decide.class, it -> new Decide(it.decision(), Long.MAX_VALUE)));
+
+    /** The deletion of a decision record does not wait for the snapshots of a backup. */
+    static final Mutant DELETE_RECORD_DURING_BACKUP =
+            new Mutant("DecisionSweepTest#deletionWaitsForABackup", new Mutation() {
+                @Override
+                boolean endsBackupPause(PeerRequest request) {
+                    return request instanceof PeerRequest.Accept accept && accept.cell() instanceof Cell.Tombstone;
                 }
             });
 

@@ -157,7 +157,7 @@ final class TransferMutants {
                 @Override
                 UpdateFunction<?> mutateStep(UpdateFunction<?> step) {
                     UpdateFunction<Boolean> unstored = (current, wallMillis) -> new UpdateFunction.Update.Keep<>(false);
-                    return step instanceof Decide it && !it.isCommit() ? unstored : step;
+                    return step instanceof Decide it && !it.decision().isCommit() ? unstored : step;
                 }
             });
 

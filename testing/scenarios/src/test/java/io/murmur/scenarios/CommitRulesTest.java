@@ -55,7 +55,7 @@ class CommitRulesTest {
         return new Step(new ClientRequest.AtomicUpdate(0, 0, 0, key, operation), null);
     }
 
-    /** A client with one session. */
+    /** A client that uses one session by default. */
     private static final class Client {
         private final Queue<Message> replies = new ArrayDeque<>();
         private final ThreeNodes nodes;
@@ -72,7 +72,10 @@ class CommitRulesTest {
         }
 
         Result commit(int node, long sequence, IdempotencyKey origin, Step... steps) {
-            CommitId id = new CommitId(new UUID(1, 1), sequence);
+            return commit(node, new CommitId(new UUID(1, 1), sequence), origin, steps);
+        }
+
+        Result commit(int node, CommitId id, IdempotencyKey origin, Step... steps) {
             return call(
                     node,
                     deadline -> new ClientRequest.Commit(
@@ -189,6 +192,21 @@ class CommitRulesTest {
         client.commit(1, 2, client.nodes.newOrigin(0), INCREMENT);
         client.commit(0, 1, first, INCREMENT);
         return client.counter();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "IGNORE_AGE_OF_COMMIT"})
+    void retryCannotRunAfterOtherSessionsHaveFilledItsRecord(Mutant mutant) {
+        Client client = new Client(mutant);
+        IdempotencyKey first = client.nodes.newOrigin(0);
+        client.commit(0, 1, first, INCREMENT);
+        for (int session = 2; session <= 130; session++) {
+            client.commit(0, new CommitId(new UUID(session, 1), 1), client.nodes.newOrigin(0), INCREMENT);
+        }
+
+        client.commit(1, 1, retryOf(first), INCREMENT);
+
+        assertThat(client.counter()).isEqualTo(mutant == Mutant.NONE ? 130 : 131);
     }
 
     @Test

@@ -92,19 +92,30 @@ final class TransactionCluster {
     }
 
     TransactionCluster(Mutant mutant, int nodes, int partitions, IntFunction<String> zoneOfNode, long seed) {
+        this(mutant, SimulationProfile.HINTS_ALONE, nodes, partitions, zoneOfNode, seed);
+    }
+
+    TransactionCluster(
+            Mutant mutant,
+            SimulationProfile profile,
+            int nodes,
+            int partitions,
+            IntFunction<String> zoneOfNode,
+            long seed) {
         List<Member> members = IntStream.rangeClosed(1, nodes)
                 .mapToObj(n -> new Member(node(n), "node" + n, "host" + n, 7000, "region", zoneOfNode.apply(n), 1))
                 .toList();
         ring = RingPlanner.first(partitions, 3, members);
-        world = new World(seed, WorldSettings.DEFAULT, environment -> start(environment, mutant), Transcript.NONE);
+        world = new World(
+                seed, WorldSettings.DEFAULT, environment -> start(environment, mutant, profile), Transcript.NONE);
         members.forEach(member -> world.addNode(member.id(), member.name()));
         world.publish(ring);
         world.startAll();
         world.run(Duration.ofSeconds(1));
     }
 
-    private MurmurProcess start(NodeEnvironment environment, Mutant mutant) throws IOException {
-        SimulationProfile profile = SimulationProfile.HINTS_ALONE;
+    private MurmurProcess start(NodeEnvironment environment, Mutant mutant, SimulationProfile profile)
+            throws IOException {
         NodeEnvironment intercepted = environment.withNetwork((to, message) -> send(environment, to, message));
         MurmurProcess process = new MurmurProcess(intercepted, mutant, profile, null, profile.caches(mutant));
         processes.put(environment.id(), process);

@@ -9,6 +9,7 @@ import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.page.Workers;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,15 +37,26 @@ public final class CommitCoordinator {
     private final Loop loop;
     private final Clock clock;
     private final RingSource rings;
+    private final Supplier<String> localRegion;
     private final QuorumSettings settings;
     private final CallLimits limits;
     private final PageStore store;
 
+    /** The time of this shard's first commit under cluster version 6. */
+    private long upgradedMillis = Long.MAX_VALUE;
+
     public CommitCoordinator(
-            Loop loop, Clock clock, RingSource rings, QuorumSettings settings, CallLimits limits, PageStore store) {
+            Loop loop,
+            Clock clock,
+            RingSource rings,
+            Supplier<String> localRegion,
+            QuorumSettings settings,
+            CallLimits limits,
+            PageStore store) {
         this.loop = loop;
         this.clock = clock;
         this.rings = rings;
+        this.localRegion = localRegion;
         this.settings = settings;
         this.limits = limits;
         this.store = store;
@@ -114,7 +127,10 @@ public final class CommitCoordinator {
                 reply.accept(new ClientReply.Failed(new Failure.ClockDrift(excessMillis, Failure.Effect.NONE)));
                 return;
             }
-            record = CompletionRecord.of(commit, id, origin, ring, settings.maxClockDrift());
+            if (upgradedMillis == Long.MAX_VALUE && ring.version() >= ClusterVersion.V6) {
+                upgradedMillis = clock.wallMillis();
+            }
+            record = CompletionRecord.of(commit, ring, localRegion.get(), upgradedMillis, settings.maxClockDrift());
         }
         AtomicExecutor executor = store.newOperation(loop, waits);
         executor.runFor(new WaitingClient(commit.deadlineNanos()));

@@ -9,6 +9,7 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -19,20 +20,31 @@ import io.murmur.protocol.IdempotencyKey;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key that holds the outcome of a session's last {@link Commit}. It is written in the same transaction as the
- * changes, so all attempts of a commit have one outcome. See Lee et al., "Implementing Linearizability at Large Scale
- * and Low Latency" (SOSP 2015).
+ * The key that holds the outcome of a session's last {@link Commit}, among the {@link Completions} of other sessions.
+ * It is written in the same transaction as the changes, so all attempts of a commit have one outcome. See Lee et al.,
+ * "Implementing Linearizability at Large Scale and Low Latency" (SOSP 2015).
  *
  * <p>The record lies in the partition of the commit's first key, so no other partition can block the commit. It
  * outlives the last moment at which an attempt may run.
  *
+ * @param sessionKey the session's own record, which release 0.2.0 uses instead; null if no node of that release can
+ *     have run an attempt
+ * @param isUpgrading whether such a node may still run an attempt, so that both records must be written
  * @param lastRunMillis the cluster time after which the client has given up
  */
-record CompletionRecord(Key key, long sequence, long lastRunMillis) {
+record CompletionRecord(
+        Key key, @Nullable Key sessionKey, boolean isUpgrading, CommitId id, long startMillis, long lastRunMillis) {
+
+    /** The number of records for each partition and level. Commits that share a record take turns. */
+    static final int RECORDS_PER_PARTITION = 256;
+
+    /** Keeps the removal of a commit with a short timeout from rejecting an earlier one with a longer timeout. */
+    private static final long MIN_KEEP_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** The cache of the decision records, which is never cleared, evicted or dropped. */
     private static final String CACHE = SystemCache.of(Caches.FUNCTIONS);
@@ -52,35 +64,71 @@ record CompletionRecord(Key key, long sequence, long lastRunMillis) {
     /** The result of an attempt that its client no longer waits for. */
     private static final Result ABANDONED = new ClientReply.Failed(Failure.Timeout.of(Failure.Timeout.Cause.START));
 
-    /** Returns the record of a commit. */
-    static CompletionRecord of(Commit commit, CommitId id, IdempotencyKey origin, Ring ring, Duration maxClockDrift) {
+    /** The result of an attempt whose commit may have been removed from its record. */
+    private static final Result UNKNOWN = new ClientReply.Failed(
+            Failure.Timeout.of(Failure.Timeout.Cause.COMMIT).withEffect(Failure.Effect.UNKNOWN));
+
+    /**
+     * Returns the record of a commit that has an id and an origin.
+     *
+     * @param region the region of this node
+     * @param upgradedMillis a time at which the cluster had version 6, or {@link Long#MAX_VALUE}
+     */
+    static CompletionRecord of(Commit commit, Ring ring, String region, long upgradedMillis, Duration maxClockDrift) {
+        CommitId id = Objects.requireNonNull(commit.commitId());
+        IdempotencyKey origin = Objects.requireNonNull(commit.origin());
         int slot = ring.firstSlot(
                 ring.partitionOf(commit.steps().getFirst().request().key().slot()));
-        // Each level has its own records, because their majorities need not intersect.
-        String name = (commit.level().equals(Consistency.SERIAL) ? "s" : "l") + id.session();
+        int index = Math.floorMod(id.session().getLeastSignificantBits(), RECORDS_PER_PARTITION);
+        // Levels and regions have their own records, because their majorities need not intersect.
+        boolean isSerial = commit.level().equals(Consistency.SERIAL);
+        String name = isSerial ? "s" + index : "l" + index + " " + region;
+        long maxSkewMillis = 2 * maxClockDrift.toMillis();
+        Key sessionKey = origin.startMillis() - MAX_LEAD_MILLIS - maxSkewMillis > upgradedMillis
+                ? null
+                : Key.inSlot(CACHE, KeyKind.DECISION, slot, (isSerial ? "s" : "l") + id.session());
         long timeoutMillis = TimeUnit.NANOSECONDS.toMillis(commit.deadlineNanos() - origin.sinceNanos());
         return new CompletionRecord(
                 Key.inSlot(CACHE, KeyKind.DECISION, slot, name),
-                id.sequence(),
-                origin.startMillis() + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + 2 * maxClockDrift.toMillis());
+                sessionKey,
+                ring.version() < ClusterVersion.V6,
+                id,
+                origin.startMillis(),
+                origin.startMillis() + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + maxSkewMillis);
+    }
+
+    /** Returns the keys that an attempt reads. */
+    List<Key> keys() {
+        return sessionKey == null ? List.of(key) : List.of(key, sessionKey);
     }
 
     /** Returns the result of an attempt that must not run, or null if it may. */
     @Nullable
     Result earlierResult(TransactionRun run) {
-        if (run.get(key) instanceof Cell.Live stored) {
+        Completions completions = new Completions(run.get(key));
+        Completions.Entry last = completions.get(id.session());
+        if (last != null && last.sequence() >= id.sequence()) {
+            return resultOf(last.sequence(), last.outcome());
+        }
+        if (sessionKey != null && run.get(sessionKey) instanceof Cell.Live stored) {
             ByteBuffer in = ByteBuffer.wrap(stored.bytes());
-            long storedSequence = in.getLong();
-            int outcome = in.getInt();
-            if (storedSequence > sequence) {
-                return ABANDONED;
+            long sequence = in.getLong();
+            if (sequence >= id.sequence()) {
+                return resultOf(sequence, in.getInt());
             }
-            if (storedSequence == sequence) {
-                return outcome == COMMITTED ? new ClientReply.Committed(List.of()) : new ClientReply.Conflict(outcome);
-            }
+        }
+        if (completions.mayHaveRemoved(startMillis)) {
+            return UNKNOWN;
         }
         // The record of an earlier attempt may have expired.
         return run.wallMillis() > lastRunMillis ? ABANDONED : null;
+    }
+
+    private Result resultOf(long storedSequence, int outcome) {
+        if (storedSequence > id.sequence()) {
+            return ABANDONED;
+        }
+        return outcome == COMMITTED ? new ClientReply.Committed(List.of()) : new ClientReply.Conflict(outcome);
     }
 
     void storeCommit(TransactionRun run) {
@@ -92,10 +140,22 @@ record CompletionRecord(Key key, long sequence, long lastRunMillis) {
     }
 
     private void store(TransactionRun run, int outcome) {
-        byte[] bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                .putLong(sequence)
-                .putInt(outcome)
-                .array();
-        run.put(key, new Cell.Live(Version.ZERO, run.wallMillis() + RETENTION_MILLIS, TypedValue.string(bytes)));
+        Completions completions = new Completions(run.get(key));
+        long keepUntilMillis = Math.max(lastRunMillis, startMillis + MIN_KEEP_MILLIS);
+        completions.put(
+                id.session(),
+                new Completions.Entry(id.sequence(), outcome, startMillis, keepUntilMillis),
+                run.wallMillis());
+        put(run, key, completions.encode());
+        if (isUpgrading) {
+            ByteBuffer out = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                    .putLong(id.sequence())
+                    .putInt(outcome);
+            put(run, Objects.requireNonNull(sessionKey), out.array());
+        }
+    }
+
+    private static void put(TransactionRun run, Key target, byte[] bytes) {
+        run.put(target, new Cell.Live(Version.ZERO, run.wallMillis() + RETENTION_MILLIS, TypedValue.string(bytes)));
     }
 }

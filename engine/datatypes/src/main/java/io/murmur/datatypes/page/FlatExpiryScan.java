@@ -5,7 +5,10 @@ import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
+import io.murmur.model.SystemCache;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the flat hashes and sets that have expired elements, and deletes those elements. It remembers only the first
  * expiry of each partition, and scans the partition a grace period later, so that writes clean busy keys first.
  * Confined to the shard's thread.
+ *
+ * <p>It also scans each partition daily, and resolves abandoned intents, which would keep an unused key from expiring.
  */
 final class FlatExpiryScan {
     private static final int SCAN_LIMIT = 64;
@@ -25,11 +30,13 @@ final class FlatExpiryScan {
     /** The share of {@link #BYTES_PER_TICK} that a scan request or a deletion uses, in addition to the bytes read. */
     private static final int REQUEST_BYTES = 2 << 10;
 
+    private static final long RESCAN_MILLIS = Duration.ofDays(1).toMillis();
+
     private final Storage storage;
     private final ExpiredElements expired;
     private final PageStore store;
 
-    /** The first expiry in each partition of this shard that no scan has handled yet, or {@link Cell#NEVER}. */
+    /** The first expiry in each partition of this shard that no scan has handled yet, or its daily scan if earlier. */
     private final Map<Integer, Long> firstExpiries = new TreeMap<>();
 
     /** Where the scan in progress continues, or null. */
@@ -108,7 +115,7 @@ final class FlatExpiryScan {
         if (partition == null) {
             return null;
         }
-        firstExpiries.put(partition, Cell.NEVER);
+        firstExpiries.put(partition, cutoffMillis + RESCAN_MILLIS);
         return new Position(partition, null);
     }
 
@@ -118,7 +125,8 @@ final class FlatExpiryScan {
         for (Storage.KeyedCell entry : page.entries()) {
             Key key = entry.key();
             budgetBytes -= key.bytes().length + entry.cell().weightBytes();
-            long expiry = firstExpiry(key, entry.cell());
+            // The deletion is an atomic operation, so it first resolves an intent.
+            long expiry = isAbandonedIntent(entry, nowMillis) ? nowMillis : firstExpiry(key, entry.cell());
             if (expiry > nowMillis) {
                 schedule(partition, expiry);
             } else if (Cell.visible(entry.cell(), nowMillis) != null
@@ -139,6 +147,14 @@ final class FlatExpiryScan {
                             resume(ring);
                         },
                         failure -> retryLater(partition));
+    }
+
+    private boolean isAbandonedIntent(Storage.KeyedCell entry, long nowMillis) {
+        return entry.cell() instanceof Cell.Live live
+                && live.kind() == TypedValue.Kind.LOCK
+                && !SystemCache.is(entry.key().cache())
+                && nowMillis - live.version().wallMillis()
+                        > store.settings().grace().toMillis();
     }
 
     /** Repeats the scan of a partition after a grace period, and pauses until the next tick. */

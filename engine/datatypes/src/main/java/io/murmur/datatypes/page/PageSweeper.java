@@ -6,7 +6,6 @@ import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -122,7 +121,8 @@ public final class PageSweeper implements CellObserver {
     private void updatePartitions(Ring ring) {
         for (int partition = 0; partition < ring.partitions(); partition++) {
             Map<Key, Tracked> collections = partitions.get(partition);
-            boolean isResponsible = settings.handlesPartition(partition) && isFirstLiveReplica(ring, partition);
+            boolean isResponsible =
+                    settings.handlesPartition(partition) && environment.isFirstLiveReplica(ring, partition);
             if (isResponsible && collections == null) {
                 partitions.put(partition, new LinkedHashMap<>());
                 census.add(partition);
@@ -133,15 +133,6 @@ public final class PageSweeper implements CellObserver {
                 flatExpiries.remove(partition);
             }
         }
-    }
-
-    private boolean isFirstLiveReplica(Ring ring, int partition) {
-        for (NodeId owner : ring.owners(partition)) {
-            if (owner.equals(environment.self()) || environment.liveness().isAlive(owner)) {
-                return owner.equals(environment.self());
-            }
-        }
-        return false;
     }
 
     private void startDue() {
