@@ -186,7 +186,7 @@ final class CellLookup {
         long flushesBefore = memtables.flushCount();
         long lostBefore = reads.lostTables();
         counters.increment(StoreCounter.SSTABLE_READS);
-        reads.submit(
+        reads.submitLookup(
                 live -> new ReadOutcome.Found(live.get(key, minTimestamp(inMemory))),
                 inTables -> {
                     // A write made during the read is in memory, unless it has already been flushed.

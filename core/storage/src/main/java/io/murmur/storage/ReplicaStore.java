@@ -60,6 +60,9 @@ public final class ReplicaStore implements AutoCloseable {
     /** Delay before evicted cells are compacted away. Longer, because evictions are frequent. */
     private static final Duration COMPACTION_DELAY_AFTER_EVICTION = Duration.ofSeconds(30);
 
+    /** Segments beyond the log's limit: the one that exceeds it, and two that are written during the flush. */
+    private static final int EXTRA_LOG_FILES = 3;
+
     private final StoreSettings settings;
     private final StoreThreads threads;
     private final SsTableSet tables;
@@ -84,6 +87,7 @@ public final class ReplicaStore implements AutoCloseable {
     private boolean intervalSyncIsDue;
     private final AtomicBoolean clearIsDue = new AtomicBoolean();
     private final AtomicBoolean evictionIsDue = new AtomicBoolean();
+    private final AtomicBoolean deletionIsDue = new AtomicBoolean();
 
     private ReplicaStore(StoreSettings settings, Disk disk, Clock clock, StoreThreads threads, Fatal fatal)
             throws IOException {
@@ -134,7 +138,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.log = new CommitLog(
                 disk,
                 settings.logSegmentBytes(),
-                settings.maxLogSegments() + 1,
+                () -> logSegments() + EXTRA_LOG_FILES,
                 space,
                 clock,
                 threads.log(),
@@ -382,16 +386,27 @@ public final class ReplicaStore implements AutoCloseable {
      * other partitions usually follow. Thread-safe.
      */
     private void onCleared(boolean isEviction) {
-        AtomicBoolean isDue = isEviction ? evictionIsDue : clearIsDue;
+        if (isEviction) {
+            scheduleOnce(deletionIsDue, COMPACTION_DELAY_AFTER_CLEAR, compactions::startIfAnyIsCleared);
+            scheduleOnce(evictionIsDue, COMPACTION_DELAY_AFTER_EVICTION, this::compactCleared);
+        } else {
+            scheduleOnce(clearIsDue, COMPACTION_DELAY_AFTER_CLEAR, this::compactCleared);
+        }
+    }
+
+    private void compactCleared() {
+        purge.startRound(tables.tables());
+        compactions.startIfNeeded();
+    }
+
+    private void scheduleOnce(AtomicBoolean isDue, Duration delay, Runnable task) {
         if (isDue.compareAndSet(false, true)) {
             threads.runOnShard(
                     0,
-                    () -> threads.timers()
-                            .after(isEviction ? COMPACTION_DELAY_AFTER_EVICTION : COMPACTION_DELAY_AFTER_CLEAR, () -> {
-                                isDue.set(false);
-                                purge.startRound(tables.tables());
-                                compactions.startIfNeeded();
-                            }));
+                    () -> threads.timers().after(delay, () -> {
+                        isDue.set(false);
+                        task.run();
+                    }));
         }
     }
 
@@ -403,13 +418,21 @@ public final class ReplicaStore implements AutoCloseable {
         return oldest;
     }
 
-    /** Flushes memtables with old writes, so that a rarely written shard does not pin log segments. */
+    /** Flushes memtables with old writes, so that their log segments can be deleted. */
     private void flushOldMemtables() {
-        long segment = log.segment() - settings.maxLogSegments();
+        long newest = log.segment();
         for (int index = 0; index < shards.size(); index++) {
             ShardStore shard = shards.get(index);
-            threads.runOnShard(index, () -> shard.flushOlderThan(segment, () -> {}));
+            threads.runOnShard(index, () -> {
+                // Small memtables must not pile up behind a slow flush, because the shard would reject writes.
+                int retained = shard.isFlushing() ? settings.maxLogSegments() : logSegments();
+                shard.flushOlderThan(newest - retained, () -> {});
+            });
         }
+    }
+
+    private int logSegments() {
+        return settings.logSegments(counters.tableBytes());
     }
 
     private void segmentsDeleted(long oldestSegment) {

@@ -120,7 +120,7 @@ final class ShardStore implements Storage {
         this.threads = threads;
         this.shardExecutor = task -> threads.runOnShard(index, task);
         this.tables = tables;
-        this.reads = new SsTableReads(index, tables, threads, jobs, damageHandler);
+        this.reads = new SsTableReads(index, tables, threads, jobs, damageHandler, clock);
         this.metadataWriter = metadataWriter;
         this.slotMetadata = slotMetadata;
         this.clears = clears;
@@ -515,6 +515,10 @@ final class ShardStore implements Storage {
         }
         flush.whenFlushed(callback);
         flush.startIfNeeded(this::onFlushed);
+    }
+
+    boolean isFlushing() {
+        return memtables.frozen() > 0;
     }
 
     /** Returns the key's newest cell in this shard's memtables, or null. */

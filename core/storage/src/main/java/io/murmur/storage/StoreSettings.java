@@ -11,7 +11,7 @@ import java.util.function.IntUnaryOperator;
  * @param memtableBytes size at which a shard's memtable is flushed
  * @param rowCacheBytes total size of the row caches of all shards
  * @param logSegmentBytes size at which the commit log starts a new segment
- * @param maxLogSegments number of segments above which the oldest memtables are flushed regardless of size
+ * @param maxLogSegments upper bound of the log's length, which grows with the SSTables
  * @param syncInterval fsync interval for caches with {@link io.murmur.model.Durability#INTERVAL}
  * @param maxPendingBytes per-shard limit on writes queued for the commit log, above which writes are rejected
  * @param freeDiskFloor writes that add data are rejected while less than this fraction of the disk is free
@@ -31,6 +31,11 @@ public record StoreSettings(
         Duration purgeInterval) {
 
     private static final Duration PURGE_INTERVAL = Duration.ofMinutes(10);
+
+    private static final long MIN_LOG_BYTES = 24 << 20;
+
+    /** Additional minimum for each shard, because each flush writes one SSTable per shard. */
+    private static final long MIN_LOG_BYTES_PER_SHARD = 8 << 20;
 
     /** Creates settings with the default purge interval. */
     public StoreSettings(
@@ -59,6 +64,15 @@ public record StoreSettings(
     /** Returns the default settings. */
     public static StoreSettings of(int shards, IntUnaryOperator shardOfSlot) {
         return new StoreSettings(
-                shards, shardOfSlot, 64L << 20, 256L << 20, 32 << 20, 16, Duration.ofMillis(100), 64L << 20, 0.05);
+                shards, shardOfSlot, 64L << 20, 256L << 20, 8 << 20, 64, Duration.ofMillis(100), 64L << 20, 0.05);
+    }
+
+    /**
+     * Returns the number of log segments above which the oldest memtables are flushed regardless of size. A short log
+     * saves disk space, but causes more flushes and compactions. It therefore grows to half the size of the SSTables.
+     */
+    int logSegments(long tableBytes) {
+        long bytes = Math.max(MIN_LOG_BYTES + shards * MIN_LOG_BYTES_PER_SHARD, tableBytes / 2);
+        return (int) Math.min(Math.ceilDiv(bytes, logSegmentBytes), maxLogSegments);
     }
 }

@@ -172,6 +172,22 @@ class GarbageTest {
         return bench.faults.tableBytesWritten();
     }
 
+    @Test
+    void deletesEvictedSsTableWithinASecond() {
+        writeLargeKeys(() -> new Cell.Live(nextVersion(), Cell.NEVER, TypedValue.string(LARGE)));
+        idle(3);
+        assertThat(bench.store.counters().tables()).isOne();
+
+        bench.write(
+                RangeTombstone.key("cache", 0, Slots.COUNT - 1),
+                RangeTombstone.evicting(nextVersion().timestamp()));
+        bench.threads.runUntilIdle();
+        bench.threads.advance(Duration.ofSeconds(1));
+        bench.threads.runUntilIdle();
+
+        assertThat(bench.store.counters().tables()).isZero();
+    }
+
     private void writeLargeKeys(Supplier<Cell> cells) {
         for (int i = 0; i < LARGE_KEYS; i++) {
             bench.write(key(i), cells.get());

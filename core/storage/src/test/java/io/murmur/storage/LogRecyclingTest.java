@@ -165,6 +165,25 @@ class LogRecyclingTest {
     }
 
     @Test
+    void logOfSmallStoreStaysFarBelowItsMaximum() throws IOException {
+        bench = new SeededStore(StoreSettings.of(1, slot -> 0));
+
+        for (int number = 1; number <= 10; number++) {
+            bench.write(key(0), live(number, 8 << 20));
+            bench.threads.runUntilIdle();
+        }
+
+        assertThat(bench.files("log", "")).hasSizeLessThanOrEqualTo(7);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 5", "80, 5", "400, 25", "100000, 64"})
+    void logGrowsWithTheSsTables(long tableMebibytes, int segments) {
+        assertThat(StoreSettings.of(2, slot -> slot % 2).logSegments(tableMebibytes << 20))
+                .isEqualTo(segments);
+    }
+
+    @Test
     void deletesSparesBeforeTombstonesArePurged() {
         writeUntilSpare();
 

@@ -10,7 +10,7 @@ import java.util.Objects;
 final class CapacityCheck {
     private static final int BYTES_PER_ENTRY = 48;
     private static final int DISK_BYTES_PER_DATA_BYTE = 3;
-    private static final long COMMIT_LOG_BYTES = 17 * (32L << 20);
+    private static final long COMMIT_LOG_BYTES = 544L << 20;
     private static final double BLOOM_FILTER_BYTES_PER_KEY = 11 / 8.0;
 
     /** Verification holds a key's dump, and its decoded value from each side. */

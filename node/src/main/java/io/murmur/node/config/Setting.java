@@ -207,7 +207,7 @@ public enum Setting {
             "256MiB",
             "memory for recently used values (the row cache), across all shards, mostly off-heap; at most"
                     + " half the maximum heap size, and the default is capped at one sixth of it"),
-    LOG_SEGMENT_BYTES("storage.log-segment-bytes", "32MiB", "size at which the commit log starts a new segment"),
+    LOG_SEGMENT_BYTES("storage.log-segment-bytes", "8MiB", "size at which the commit log starts a new segment"),
     SYNC_INTERVAL(
             "storage.sync-interval", "100ms", "how often the commit log is synced for caches with durability=interval"),
     FREE_DISK_FLOOR(

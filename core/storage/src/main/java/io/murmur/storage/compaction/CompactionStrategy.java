@@ -108,9 +108,19 @@ public final class CompactionStrategy {
     /** Starts a compaction if one is needed and none is running. Thread-safe. */
     public void startIfNeeded() {
         List<SsTable> live = tables.tables();
-        if (!isGarbageCheckDue.get() && tiers(live).isEmpty() && !purge.isDue(live)) {
-            return;
+        if (isGarbageCheckDue.get() || !tiers(live).isEmpty() || purge.isDue(live)) {
+            startInBackground();
         }
+    }
+
+    /** Starts deleting the SSTables that have only cleared cells, unless a compaction is running. Thread-safe. */
+    public void startIfAnyIsCleared() {
+        if (!purge.fullyCleared(tables.tables()).isEmpty()) {
+            startInBackground();
+        }
+    }
+
+    private void startInBackground() {
         if (!isPaused && running.compareAndSet(false, true)) {
             if (jobs.tryStart()) {
                 background.execute(this::start);

@@ -53,9 +53,10 @@ public final class Garbage {
      * The garbage of one SSTable.
      *
      * @param share the fraction of its bytes that is garbage
+     * @param clearedShare the part of that fraction that range tombstones hide
      * @param inputs the SSTable itself, and those with the cells that supersede its own
      */
-    private record Estimate(SsTable table, double share, Set<SsTable> inputs) {}
+    private record Estimate(SsTable table, double share, double clearedShare, Set<SsTable> inputs) {}
 
     public Garbage(SsTableSet tables, RangeTombstoneIndex clears, DiskSpace space) {
         this.tables = tables;
@@ -143,14 +144,18 @@ public final class Garbage {
         }
     }
 
-    /** Returns whether merging these SSTables would drop a large share of their bytes. Performs blocking I/O. */
+    /**
+     * Returns whether merging these SSTables would drop a large share of their bytes. Ignores cleared cells, because
+     * eviction by age deletes whole SSTables for free as long as their cells have similar ages. Performs blocking I/O.
+     */
     boolean isWorthMerging(List<SsTable> candidates) throws IOException {
         List<SsTable> inputs = candidates.stream().filter(SsTable::acquire).toList();
         try {
             double garbageBytes = 0;
             for (SsTable table : inputs) {
-                garbageBytes +=
-                        estimate(table, inputs).share() * table.stats().sample().totalBytes();
+                Estimate estimate = estimate(table, inputs);
+                garbageBytes += (estimate.share() - estimate.clearedShare())
+                        * table.stats().sample().totalBytes();
             }
             return garbageBytes >= MIN_TABLE_SHARE * totalBytes(inputs);
         } finally {
@@ -182,9 +187,11 @@ public final class Garbage {
         List<Point> points = table.stats().sample().points();
         Set<SsTable> inputs = new HashSet<>(Set.of(table));
         double garbagePoints = 0;
+        double clearedPoints = 0;
         for (Point point : points) {
             if (clears.hides(point.key(), point.version())) {
                 garbagePoints++;
+                clearedPoints++;
                 continue;
             }
             SsTable newer = findSuperseding(point, table, live);
@@ -195,7 +202,8 @@ public final class Garbage {
                 inputs.add(newer);
             }
         }
-        return new Estimate(table, garbagePoints / Math.max(1, points.size()), inputs);
+        int count = Math.max(1, points.size());
+        return new Estimate(table, garbagePoints / count, clearedPoints / count, inputs);
     }
 
     /** Returns an SSTable with a newer cell of the key, or with a later copy of the same cell, or null. */

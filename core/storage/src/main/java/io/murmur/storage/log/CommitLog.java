@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -88,13 +89,13 @@ public final class CommitLog {
      * Creates a log that continues after the replayed segments. The first append starts a new segment.
      *
      * @param segmentBytes size at which a new segment is started
-     * @param maxSpareSegments number of obsolete segments whose files may be kept for reuse
+     * @param maxFiles supplies the number of files up to which those of obsolete segments are kept for reuse
      * @param replayed the existing segments, and the valid length of the last one
      */
     public CommitLog(
             Disk disk,
             int segmentBytes,
-            int maxSpareSegments,
+            IntSupplier maxFiles,
             DiskSpace space,
             Clock clock,
             Executor executor,
@@ -113,7 +114,7 @@ public final class CommitLog {
         this.onSegmentStarted = callbacks.onSegmentStarted();
         this.onSegmentsDeleted = callbacks.onSegmentsDeleted();
         this.segments = new ArrayList<>(replayed.segments());
-        this.spares = new SpareSegments(disk, space, segmentBytes, maxSpareSegments);
+        this.spares = new SpareSegments(disk, space, segmentBytes, maxFiles);
         this.segment = replayed.lastSegment();
         this.previousSegmentLength = replayed.validLengthOfLast();
         this.promised = replayed.promised();
@@ -419,7 +420,7 @@ public final class CommitLog {
         long oldest = Math.min(oldestNeededSegment.getAsLong(), segment);
         try {
             while (!segments.isEmpty() && segments.get(0) < oldest) {
-                spares.retire(nameOf(segments.get(0)), salts != null);
+                spares.retire(nameOf(segments.get(0)), segments.size(), salts != null);
                 segments.remove(0);
             }
             spares.deleteIfShortOfSpace(disk.freeBytes());

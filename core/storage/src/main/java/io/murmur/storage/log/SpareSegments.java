@@ -5,6 +5,7 @@ import io.murmur.storage.runtime.DiskSpace;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +19,15 @@ final class SpareSegments {
 
     private final Disk disk;
     private final DiskSpace space;
-    private final int maxSpares;
-    private final long maxBytes;
+    private final long segmentBytes;
+    private final IntSupplier maxFiles;
     private final Deque<String> names = new ArrayDeque<>();
 
-    SpareSegments(Disk disk, DiskSpace space, int segmentBytes, int maxSpares) {
+    SpareSegments(Disk disk, DiskSpace space, int segmentBytes, IntSupplier maxFiles) {
         this.disk = disk;
         this.space = space;
-        this.maxSpares = maxSpares;
-        this.maxBytes = (long) maxSpares * segmentBytes;
+        this.segmentBytes = segmentBytes;
+        this.maxFiles = maxFiles;
     }
 
     /** Deletes the spares of an earlier process, whose last fsync may have failed. */
@@ -40,17 +41,21 @@ final class SpareSegments {
 
     /** Returns whether the disk has enough free space that no write or flush needs the space of the spares. */
     private boolean hasSpace(long freeBytes) {
-        return freeBytes - space.requiredBytes(DiskSpace.Use.GROWTH) >= maxBytes;
+        return freeBytes - space.requiredBytes(DiskSpace.Use.GROWTH) >= maxFiles.getAsInt() * segmentBytes;
     }
 
     /**
      * Durably removes a segment from the log. May be repeated after an exception.
      *
+     * @param segments the number of segments, including this one
      * @param mayKeep whether its file may become a spare
      */
-    void retire(String segment, boolean mayKeep) throws IOException {
+    void retire(String segment, int segments, boolean mayKeep) throws IOException {
         String spare = segment + SUFFIX;
-        boolean isKept = mayKeep && names.size() < maxSpares && hasSpace(disk.freeBytes()) && tryRename(segment, spare);
+        boolean isKept = mayKeep
+                && segments + names.size() <= maxFiles.getAsInt()
+                && hasSpace(disk.freeBytes())
+                && tryRename(segment, spare);
         if (!isKept) {
             disk.delete(segment);
             disk.delete(spare);

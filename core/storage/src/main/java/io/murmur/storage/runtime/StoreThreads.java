@@ -30,6 +30,11 @@ public record StoreThreads(Executor log, Executor reads, Executor background, Li
         }
     }
 
+    /** Returns the timers of a shard if its executor is a {@link Loop}, or else those of shard 0. */
+    public Timers timersOf(int shard) {
+        return shards.get(shard) instanceof Loop loop ? loop.timers() : timers;
+    }
+
     /** Runs a task on a shard's thread, or drops it if that thread has shut down. */
     public void runOnShard(int shard, Runnable task) {
         try {

@@ -27,7 +27,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.DBException;
 import org.mapdb.Serializer;
@@ -46,7 +45,7 @@ public final class SsTable {
     public static final String FOLDER = "tables";
     static final String MAP = "cells";
 
-    /** Lookups after which the file is mapped. Until then, each lookup makes about ten system calls. */
+    /** Lookups after which the file is mapped. Until then, each lookup makes several system calls. */
     static final int LOOKUPS_BEFORE_MAPPING = 10_000;
 
     private final Disk disk;
@@ -58,10 +57,10 @@ public final class SsTable {
     private final AtomicInteger references = new AtomicInteger(1);
     private final AtomicLong lookups = new AtomicLong();
     private final boolean isMappable;
-    private final BTreeMap<byte[], byte[]> cells;
+    private final RowLookup cells;
     private final AtomicBoolean hasTriedMapping = new AtomicBoolean();
     private volatile @Nullable DB mapped;
-    private volatile @Nullable BTreeMap<byte[], byte[]> mappedCells;
+    private volatile @Nullable RowLookup mappedCells;
     private volatile boolean fitsInMemory = true;
 
     private SsTable(Disk disk, long number, Stats stats, boolean verified, DB db, BlockedBloomFilter filter) {
@@ -129,12 +128,13 @@ public final class SsTable {
         }
     }
 
-    private static BTreeMap<byte[], byte[]> cellsOf(DB db) {
-        return db.treeMap(MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY).open();
+    private static RowLookup cellsOf(DB db) {
+        return new RowLookup(
+                db.treeMap(MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY).open());
     }
 
     /** Counts a lookup, and returns the B-tree to search. The caller must hold a reference. */
-    private BTreeMap<byte[], byte[]> cellsForLookup() {
+    private RowLookup cellsForLookup() {
         if (lookups.incrementAndGet() < LOOKUPS_BEFORE_MAPPING || !isMappable || !fitsInMemory) {
             return cells;
         }
@@ -223,7 +223,7 @@ public final class SsTable {
      */
     public @Nullable Cell get(Key key) throws IOException {
         try {
-            byte[] cell = cellsForLookup().get(SsTableKey.of(key));
+            byte[] cell = cellsForLookup().find(key);
             return cell == null ? null : cell(cell);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
@@ -236,7 +236,7 @@ public final class SsTable {
      */
     public @Nullable Version versionOf(Key key) throws IOException {
         try {
-            byte[] row = cells.get(SsTableKey.of(key));
+            byte[] row = cells.find(key);
             return row == null ? null : LargeCells.readVersion(row);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
@@ -251,12 +251,14 @@ public final class SsTable {
      * corrupt.
      */
     public Iterator<LazyEntry> iterateFrom(byte[] tableKey, boolean inclusive) {
-        ConcurrentNavigableMap<byte[], byte[]> tail = cellsForLookup().tailMap(tableKey, inclusive);
+        ConcurrentNavigableMap<byte[], byte[]> tail = cellsForLookup().tree().tailMap(tableKey, inclusive);
         SsTableKey.Decoder keys = new SsTableKey.Decoder();
         // Large cells are stored outside the B-tree nodes, so skipped entries need not be read.
         return hasMostlyLargeCells()
-                ? lazyEntries(
-                        () -> tail.keySet().iterator(), key -> new LazyEntry(keys.keyOf(key), () -> loadCell(key)))
+                ? lazyEntries(() -> tail.keySet().iterator(), encoded -> {
+                    Key key = keys.keyOf(encoded);
+                    return new LazyEntry(key, () -> loadCell(key));
+                })
                 : lazyEntries(() -> tail.entrySet().iterator(), entry -> toEntry(keys, entry));
     }
 
@@ -305,7 +307,7 @@ public final class SsTable {
     /** Like {@link #iterateAll}, for a caller that loads every cell. It needs no lookup for each large one. */
     public Iterator<LazyEntry> readAll() {
         SsTableKey.Decoder keys = new SsTableKey.Decoder();
-        return checkOrder(lazyEntries(() -> cells.entrySet().iterator(), entry -> toEntry(keys, entry)));
+        return checkOrder(lazyEntries(() -> cells.tree().entrySet().iterator(), entry -> toEntry(keys, entry)));
     }
 
     private Iterator<LazyEntry> checkOrder(Iterator<LazyEntry> entries) {
@@ -324,9 +326,8 @@ public final class SsTable {
         return new LazyEntry(keys.keyOf(entry.getKey()), () -> readUnchecked(() -> cell(row)));
     }
 
-    private Cell loadCell(byte[] tableKey) {
-        return readUnchecked(
-                () -> cell(Objects.requireNonNull(cellsForLookup().get(tableKey), "SSTable key has no cell")));
+    private Cell loadCell(Key key) {
+        return readUnchecked(() -> cell(Objects.requireNonNull(cellsForLookup().find(key), "SSTable key has no cell")));
     }
 
     private <T> Iterator<LazyEntry> lazyEntries(Supplier<Iterator<T>> start, Function<T, LazyEntry> toEntry) {

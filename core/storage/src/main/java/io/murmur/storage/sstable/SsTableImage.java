@@ -105,7 +105,7 @@ final class SsTableImage {
     }
 
     /**
-     * Opens a finished file for reading.
+     * Opens a finished file for reading, which needs no locks.
      *
      * @param isMapped whether to memory-map the file, instead of reading it through a channel
      */
@@ -115,6 +115,7 @@ final class SsTableImage {
             DBMaker.Maker file = DBMaker.fileDB(path.get().toFile());
             return (isMapped ? file.fileMmapEnable() : file.fileChannelEnable())
                     .fileLockDisable()
+                    .concurrencyDisable()
                     .readOnly()
                     .make();
         }

@@ -26,7 +26,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +117,38 @@ class SsTableTest {
 
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10L * valueBytes);
             assertThat(found).isEqualTo(cell);
+            table.release();
+        }
+    }
+
+    /** The estimated cell size selects whether the rows are stored in the leaves. */
+    @ParameterizedTest
+    @CsvSource({"1, 100", "24, 100", "25, 100", "2000, 100", "1, 20000", "2000, 20000"})
+    void findsEveryKeyAndNoneBetweenThem(int entries, int estimatedBytes, @TempDir Path folder) throws IOException {
+        // Half of the keys share a slot, so that some are prefixes of their neighbours.
+        List<Key> keys = IntStream.rangeClosed(0, 2 * entries)
+                .mapToObj(number -> Key.of("default", (number < entries ? "{slot}" : "") + number))
+                .sorted()
+                .toList();
+        Map<Key, Cell> stored = new HashMap<>();
+        try (FileDisk disk = FileDisk.open(folder)) {
+            SsTableWriter writer =
+                    new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(entries, 100L * entries, estimatedBytes));
+            for (int index = 1; index < keys.size(); index += 2) {
+                // The first leaf is too large for one MapDB record.
+                TypedValue value = TypedValue.string(new byte[index < 50 ? 5_000 : index % 300]);
+                Cell cell = new Cell.Live(new Version(index, new NodeId(1, 2)), Cell.NEVER, value);
+                writer.add(new KeyedCell(keys.get(index), cell));
+                stored.put(keys.get(index), cell);
+            }
+            SsTable table = writer.finish();
+
+            // The last pass over a large table reads its mapping.
+            for (int pass = 0; pass < 4; pass++) {
+                for (Key key : keys) {
+                    assertThat(table.get(key)).isEqualTo(stored.get(key));
+                }
+            }
             table.release();
         }
     }
