@@ -261,14 +261,17 @@ public final class TraceRecorder {
 
     /** Reports the time since the last wait ended, and starts the next wait. */
     public void endWait() {
-        boolean isRepeated = reason == Reason.CONFLICT || reason == Reason.RESTAMP;
-        endWait(isRepeated ? WaitCause.CONFLICT : Objects.requireNonNullElse(localWait, WaitCause.REPLICA));
+        endWait(waitCause(), context.now());
     }
 
-    private void endWait(WaitCause cause) {
-        long now = context.now();
-        waits.addWait(cause, waitStartNanos, now);
-        waitStartNanos = now;
+    private WaitCause waitCause() {
+        boolean isRepeated = reason == Reason.CONFLICT || reason == Reason.RESTAMP;
+        return isRepeated ? WaitCause.CONFLICT : Objects.requireNonNullElse(localWait, WaitCause.REPLICA);
+    }
+
+    private void endWait(WaitCause cause, long nanos) {
+        waits.addWait(cause, waitStartNanos, nanos);
+        waitStartNanos = nanos;
     }
 
     /** Records a request to a remote node or to the local replica. */
@@ -287,11 +290,11 @@ public final class TraceRecorder {
         addStep(node, action, cause, cause == reason ? attemptStartMicros : micros(), StepResponse.Plain.NONE);
     }
 
-    /** Records the steps of a batched read retroactively: a digest request to {@code other}, and the local read. */
+    /** Records the requests of a batched read retroactively: for the digest of {@code other}, and the local cell. */
     public void readInBatch(NodeId other) {
         recordRequest(other, Action.DIGEST, reason);
-        addStep(context.environment().self(), Action.CELL, reason, attemptStartMicros, StepResponse.Plain.CELL);
-        stepData[(size - 1) * INTS_PER_STEP + 1] = attemptStartMicros;
+        recordRequest(context.environment().self(), Action.CELL, reason);
+        localWait = WaitCause.DISK;
     }
 
     /**
@@ -382,11 +385,12 @@ public final class TraceRecorder {
 
     /** Records a reply. Ignores duplicates. */
     void recordReply(NodeId node, PeerReply reply) {
-        if (reply instanceof PeerReply.BallotRejected) {
-            endWait(WaitCause.CONFLICT);
-        } else {
-            endWait();
-        }
+        recordReply(node, reply, context.now());
+    }
+
+    /** Records a reply that arrived at a time on the monotonic clock. Ignores duplicates. */
+    public void recordReply(NodeId node, PeerReply reply, long nanos) {
+        endWait(reply instanceof PeerReply.BallotRejected ? WaitCause.CONFLICT : waitCause(), nanos);
         if (localWait != null && node.equals(context.environment().self())) {
             localWait = null;
         }

@@ -160,28 +160,33 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
     }
 
     /**
-     * Continues a read from a {@code ReadBatch}, which has read the local cell and sent a digest request to
-     * {@code other}.
+     * Continues a read from a {@code ReadBatch}, which has requested the local cell and the digest of {@code peer}.
      *
-     * @param shouldHedge whether to hedge immediately
+     * @param firstReply the cell or digest that has arrived at {@code firstReplyNanos}, or null if neither has
+     * @param isPeerOverdue whether to hedge immediately if the peer has not replied
      */
-    void resumeFromBatch(long requestId, @Nullable Cell localCell, NodeId other, boolean shouldHedge) {
+    void resumeFromBatch(
+            long requestId, NodeId peer, @Nullable PeerReply firstReply, long firstReplyNanos, boolean isPeerOverdue) {
         id = requestId;
         startedNanos = call.trace().startedNanos();
         cellRequested = 1 << plan.self();
-        contacted = cellRequested | 1 << plan.indexOf(other);
-        initiallyContacted = contacted;
+        contacted = cellRequested | 1 << plan.indexOf(peer);
         failed = plan.all() & ~context.plans().alive(plan) & ~contacted;
-        call.trace().readInBatch(other);
-        responses.add(
-                plan.self(), new PeerReply.ReadReply(id, plan.epoch(), localCell, PeerReply.SettledState.FORGOTTEN));
+        call.trace().readInBatch(peer);
+        if (firstReply != null) {
+            int index = firstReply instanceof PeerReply.ReadReply ? plan.self() : plan.indexOf(peer);
+            call.trace().recordReply(plan.node(index), firstReply, firstReplyNanos);
+            receive(id, index, firstReply);
+        }
+        // The batch has recorded the latency of the first reply.
+        initiallyContacted = awaitedReplicas();
         if (context.plans().isOutdated(plan)) {
             reroute();
             return;
         }
         context.calls().register(id, this);
         scheduleResendOrExpiry();
-        if (shouldHedge) {
+        if (isPeerOverdue && isAwaited(plan.indexOf(peer))) {
             hedge.start();
         } else {
             hedge.schedule();

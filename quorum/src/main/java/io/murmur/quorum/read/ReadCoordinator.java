@@ -17,14 +17,14 @@ import io.murmur.quorum.replica.Replica;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Starts the reads that one shard coordinates: from memory where possible, otherwise as a {@link PendingRead}. */
+/** Starts the reads that one shard coordinates: in {@link FastReads} if possible, or else as a {@link PendingRead}. */
 public final class ReadCoordinator {
 
     private static final int MAX_HEDGE_BURST = 10;
 
     private final CallContext context;
     private final ReadContext shared;
-    private final MemoryReads memoryReads;
+    private final FastReads fastReads;
     private final Consumer<Key> sendWritesOf;
 
     /**
@@ -41,7 +41,7 @@ public final class ReadCoordinator {
                 new RetryBudget(context.settings().hedgeShare(), 1, MAX_HEDGE_BURST),
                 new ReadRepair.Registry(timeoutNanos),
                 timeoutNanos);
-        this.memoryReads = new MemoryReads(shared, replica);
+        this.fastReads = new FastReads(shared, replica);
         this.sendWritesOf = sendWritesOf;
     }
 
@@ -75,7 +75,7 @@ public final class ReadCoordinator {
         boolean isChanging = shared.atomics().isChanging(key);
         if (!isChanging
                 && !(isSampled || context.needsTrace(request))
-                && memoryReads.tryRead(key, level, plan, request.deadlineNanos(), countsAsAccess, caller)) {
+                && fastReads.tryRead(key, level, plan, request.deadlineNanos(), countsAsAccess, caller)) {
             return;
         }
         TraceRecorder trace = context.startTrace(
@@ -98,6 +98,6 @@ public final class ReadCoordinator {
 
     /** Sends the open read batches now, so that a write cannot overtake them. */
     public void sendBatches() {
-        memoryReads.send();
+        fastReads.send();
     }
 }

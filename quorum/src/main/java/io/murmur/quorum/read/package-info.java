@@ -1,6 +1,6 @@
 /**
- * Coordinates reads. {@link io.murmur.quorum.read.ReadCoordinator} starts them. {@code MemoryReads} is the fast path
- * for cells that this node has in memory. {@code PendingRead} is the general path, with digests and hedging;
+ * Coordinates reads. {@link io.murmur.quorum.read.ReadCoordinator} starts them. {@code FastReads} is the fast path
+ * for keys of which this node is a replica. {@code PendingRead} is the general path, with digests and hedging;
  * {@code ReadRepair} follows when the replicas disagree, and {@code BackgroundReadRepair} repairs in the background.
  * {@link io.murmur.quorum.read.KeyScanner} lists the keys of a cache.
  */

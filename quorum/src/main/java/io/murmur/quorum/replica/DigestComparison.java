@@ -23,7 +23,7 @@ public final class DigestComparison {
     private final NodeId coordinator;
     private final @Nullable LastChanges changes;
 
-    /** Replies to send after the bit mask, because the coordinator only awaits them once it has the mask. */
+    /** Replies to send after the bit mask, because a coordinator of release 0.2 only awaits them from then on. */
     private final List<PeerReply> deferredReplies = new ArrayList<>();
 
     /** The read being served; null once the bit mask has been sent. */
@@ -67,9 +67,11 @@ public final class DigestComparison {
 
     private void serve(Replica replica, CompareDigests request, long localReads, long epoch, long arrivedNanos) {
         long same = 0;
+        boolean needsMask = false;
         List<Key> sameKeys = new ArrayList<>(Long.bitCount(localReads));
         for (long left = localReads; left != 0; left &= left - 1) {
             CompareDigests.Read read = request.reads().get(Long.numberOfTrailingZeros(left));
+            needsMask |= read.hasExpectedDigest();
             currentRead = read;
             isSame = false;
             replica.handle(coordinator, request.request(read), arrivedNanos, reply -> onReply(read.key(), reply));
@@ -79,14 +81,16 @@ public final class DigestComparison {
             }
         }
         currentRead = null;
-        network.send(
-                coordinator,
-                new DigestsCompared(
-                        request.id(),
-                        epoch,
-                        same,
-                        localReads & ~same,
-                        changes == null ? null : changes.timesOf(sameKeys)));
+        if (needsMask) {
+            network.send(
+                    coordinator,
+                    new DigestsCompared(
+                            request.id(),
+                            epoch,
+                            same,
+                            localReads & ~same,
+                            changes == null ? null : changes.timesOf(sameKeys)));
+        }
         deferredReplies.forEach(reply -> network.send(coordinator, reply));
     }
 

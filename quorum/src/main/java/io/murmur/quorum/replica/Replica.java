@@ -304,7 +304,7 @@ public final class Replica {
 
     /** Reads a key without disk I/O, or returns null if that is not possible; see {@link Storage#readFromMemory}. */
     public ReadOutcome.@Nullable Found readFromMemory(Key key, boolean countsAsAccess) {
-        if (locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key)) {
+        if (hasBlockedWrite(key)) {
             return null;
         }
         AccessCounters.AccessCount before =
@@ -314,6 +314,15 @@ public final class Replica {
             storage.uses().set(before);
         }
         return found;
+    }
+
+    /** Returns whether a read of the key may have to wait for an earlier write. */
+    public boolean hasPendingWrite(Key key) {
+        return hasBlockedWrite(key) || storage.highestVersion(key) == null;
+    }
+
+    private boolean hasBlockedWrite(Key key) {
+        return locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key);
     }
 
     /** Returns whether an atomic operation in flight may miss a stored cell. */

@@ -348,7 +348,7 @@ class TraceTest {
     @Test
     void listsRepairingReadOnce() {
         bench.storage.held.put(KEY, live(WALL_MILLIS + 1, "newer"));
-        bench.get(Consistency.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.respond(SECOND, live(WALL_MILLIS, "older"));
 
         assertThat(bench.shard.inFlightTraces(5)).hasSize(1);
@@ -366,7 +366,7 @@ class TraceTest {
     void backgroundRepairIsNotMarkedTimedOut() {
         Cell.Live newer = live(WALL_MILLIS + 1, "newer");
         bench.storage.held.put(KEY, live(WALL_MILLIS, "older"));
-        bench.get(Consistency.QUORUM);
+        bench.getTraced(Consistency.QUORUM);
         bench.respond(SECOND, newer);
         bench.advance(Duration.ofMillis(50));
         bench.respond(THIRD, newer);

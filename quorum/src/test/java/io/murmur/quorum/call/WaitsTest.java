@@ -87,11 +87,27 @@ class WaitsTest {
         bench.storage.isSlow = true;
         bench.get(Consistency.QUORUM);
         advance(1);
-        bench.respond(SECOND, null);
+        CompareDigests request = bench.lastTo(SECOND, CompareDigests.class);
+        bench.respond(SECOND, request.request(request.reads().getFirst()), null);
         advance(30);
         bench.storage.catchUp();
 
         assertThat(parts(bench.timer())).isEqualTo("queue 0, conflict 0, disk 31, replica 0");
+    }
+
+    @Test
+    void batchedReadWaitsForDiskAndThenForReplica() {
+
+        bench.storage.isSlow = true;
+        bench.storage.held.put(KEY, live(WALL_MILLIS, "held"));
+        bench.get(Consistency.QUORUM);
+        advance(3);
+        bench.storage.catchUp();
+        advance(4);
+        CompareDigests request = bench.lastTo(SECOND, CompareDigests.class);
+        bench.respond(SECOND, request.request(request.reads().getFirst()), bench.storage.held.get(KEY));
+
+        assertThat(parts(bench.timer())).isEqualTo("queue 0, conflict 0, disk 3, replica 4");
     }
 
     @Test

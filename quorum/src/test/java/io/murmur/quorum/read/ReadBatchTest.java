@@ -10,6 +10,7 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
@@ -18,10 +19,13 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
+import io.murmur.model.TagGeneration;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace;
+import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
 import java.util.List;
@@ -30,8 +34,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests batched QUORUM reads of in-memory cells, on both the coordinator and the peer replica. */
+/** Tests batched QUORUM reads, on both the coordinator and the peer replica. */
 class ReadBatchTest {
 
     private static final Cell.Live HELD = live(WALL_MILLIS, "held");
@@ -237,11 +242,7 @@ class ReadBatchTest {
 
     @Test
     void unsettledCellBypassesBatchingOnBothSides() {
-        bench.storage.held.clear();
-        bench.receive(
-                THIRD,
-                new PeerRequest.Prepare(1, 1, bench.inFiveSeconds(), KEY, version(WALL_MILLIS + 5, THIRD), null));
-        bench.receive(THIRD, new PeerRequest.Write(2, 1, bench.inFiveSeconds(), KEY, HELD));
+        storeBelowPromise();
 
         compare(expecting(11, KEY, HELD));
         bench.get(Consistency.QUORUM);
@@ -252,6 +253,166 @@ class ReadBatchTest {
                 .isEqualTo(PeerReply.SettledState.UNSETTLED);
         assertThat(bench.sentTo(SECOND, CompareDigests.class)).isEmpty();
         assertThat(bench.sentTo(SECOND, PeerRequest.ReadDigest.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void diskReadsStayInTheirBatchWhicheverReplicaIsFaster(boolean isPeerFaster) {
+        CompareDigests request = readFromDisk(3);
+        Runnable peer = () -> request.reads().forEach(read -> bench.respond(SECOND, request.request(read), HELD));
+        Runnable local = bench.storage::catchUp;
+
+        (isPeerFaster ? peer : local).run();
+        assertThat(bench.replies).isEmpty();
+        assertThat(bench.calls.size()).isOne();
+        (isPeerFaster ? local : peer).run();
+
+        assertThat(bench.replies).hasSize(3);
+        assertThat(bench.sent).hasSize(1);
+        assertThat(bench.shard.pendingCalls()).isZero();
+        assertThat(bench.calls.size()).isZero();
+    }
+
+    @Test
+    void diskReadWorksWithPeerThatAlwaysSendsTheMask() {
+        CompareDigests request = readFromDisk(1);
+
+        compared(request, 0, 1);
+        bench.storage.catchUp();
+        respond(request, HELD);
+
+        assertThat(bench.value()).isEqualTo("held");
+    }
+
+    @Test
+    void diskReadRepairsStaleLocalCell() {
+        respond(readFromDisk(1), NEWER);
+        bench.storage.catchUp();
+        bench.respond(SECOND, NEWER);
+        bench.storage.catchUp();
+
+        assertThat(bench.value()).isEqualTo("newer");
+        assertThat(bench.storage.held).containsEntry(KEY, NEWER);
+    }
+
+    @Test
+    void duplicateReplyDoesNotCountAsSecondReplica() {
+        CompareDigests request = readFromDisk(1);
+
+        respond(request, HELD);
+        respond(request, HELD);
+
+        assertThat(bench.replies).isEmpty();
+    }
+
+    @Test
+    void diskReadDoesNotReturnCellThatIsUnsettledLocally() {
+        storeBelowPromise();
+
+        respond(readFromDisk(1), HELD);
+        bench.storage.catchUp();
+
+        assertThat(bench.replies).isEmpty();
+    }
+
+    @Test
+    void diskReadDoesNotReturnCellThatIsUnsettledOnPeer() {
+        long id = readFromDisk(1).reads().getFirst().id();
+
+        bench.receive(SECOND, new PeerReply.DigestReply(id, 1, Digest.of(HELD), PeerReply.SettledState.UNSETTLED));
+        bench.storage.catchUp();
+
+        assertThat(bench.replies).isEmpty();
+    }
+
+    @Test
+    void diskReadConfirmsExpiryThroughPaxos() {
+        Cell expiring = new Cell.Live(HELD.version(), WALL_MILLIS + 5, HELD.value());
+        bench.storage.held.put(KEY, expiring);
+        respond(readFromDisk(1), expiring);
+
+        bench.advance(Duration.ofMillis(10));
+        bench.storage.catchUp();
+
+        assertThat(bench.replies).isEmpty();
+    }
+
+    @Test
+    void diskReadValidatesTags() {
+        Cell tagged = HELD.withValue(TagEnvelope.wrap(HELD.value(), List.of(new TagGeneration("tag", 1))));
+        bench.storage.held.put(KEY, tagged);
+
+        respond(readFromDisk(1), tagged);
+        bench.storage.catchUp();
+
+        assertThat(bench.replies).isEmpty();
+    }
+
+    @Test
+    void diskReadRestartsIfItsPartitionHasMoved() {
+        respond(readFromDisk(1), HELD);
+
+        bench.moveRing(Layouts.owning(2, Layouts.members(4), Layouts.nodes(2, 3, 4)));
+        bench.storage.catchUp();
+
+        assertThat(bench.replies).isEmpty();
+        assertThat(bench.shard.statistics().get(QuorumCounter.REROUTES)).isOne();
+    }
+
+    @Test
+    void replacesLocalReplicaThatCannotRead() {
+        bench.storage.fault = StorageFault.DAMAGED;
+        CompareDigests request = readFromDisk(1);
+
+        bench.storage.catchUp();
+        bench.respond(THIRD, HELD);
+        respond(request, HELD);
+
+        assertThat(bench.value()).isEqualTo("held");
+    }
+
+    @Test
+    void hedgesStalledLocalDiskAndTracesTheEarlierReply() {
+        CompareDigests request = readFromDisk(1);
+        bench.advance(Duration.ofMillis(3));
+        respond(request, HELD);
+
+        bench.advance(UNTIL_HEDGED.multipliedBy(2));
+        bench.respond(THIRD, HELD);
+
+        assertThat(bench.value()).isEqualTo("held");
+        assertThat(bench.slowTrace().steps())
+                .extracting(Trace.TracedCall::node, Trace.TracedCall::respondedMicros)
+                .contains(tuple(SECOND, 3_000));
+    }
+
+    @Test
+    void replicaSendsNoMaskWithoutExpectedDigests() {
+        compare(new CompareDigests.Read(11, 1, KEY, true, Digest.ABSENT));
+
+        assertThat(bench.sent)
+                .extracting(ShardTestBench.Sent::message)
+                .containsExactly(new PeerReply.DigestReply(11, 1, Digest.of(HELD)));
+    }
+
+    /** Starts reads whose local cell arrives when the storage catches up. */
+    private CompareDigests readFromDisk(int times) {
+        bench.storage.isInMemory = false;
+        bench.storage.hasVersions = true;
+        bench.storage.isSlow = true;
+        return read(times);
+    }
+
+    private void respond(CompareDigests request, Cell held) {
+        bench.respond(SECOND, request.request(request.reads().getFirst()), held);
+    }
+
+    private void storeBelowPromise() {
+        bench.storage.held.clear();
+        bench.receive(
+                THIRD,
+                new PeerRequest.Prepare(1, 1, bench.inFiveSeconds(), KEY, version(WALL_MILLIS + 5, THIRD), null));
+        bench.receive(THIRD, new PeerRequest.Write(2, 1, bench.inFiveSeconds(), KEY, HELD));
     }
 
     private static CompareDigests.Read expecting(long id, Key key, Cell cell) {

@@ -574,7 +574,7 @@ final class MurmurProcess implements SimulatedProcess {
                 shards,
                 shardOfSlot,
                 fileBytes,
-                defaults.rowCacheBytes(),
+                profile.hasRowCache() ? defaults.rowCacheBytes() : 0,
                 fileBytes,
                 4,
                 defaults.syncInterval(),

@@ -164,6 +164,11 @@ enum SimulationProfile {
         return this == ROUNDS_ALONE ? Hints.NONE : real;
     }
 
+    /** Returns whether nodes cache rows. If they do, the few keys of a run are hardly ever read from SSTables. */
+    boolean hasRowCache() {
+        return this != LONG;
+    }
+
     boolean hasQueues() {
         return this == QUEUES || this == BOUNDED_QUEUES || this == BYTES_QUEUES;
     }

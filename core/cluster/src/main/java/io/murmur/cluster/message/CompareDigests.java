@@ -25,8 +25,17 @@ public record CompareDigests(
     /** Maximum batch size, limited by the width of the reply's bit masks. */
     public static final int MAX_READS = Long.SIZE;
 
-    /** One digest read in the batch; see {@link PeerRequest.ReadDigest}. */
-    public record Read(long id, long epoch, Key key, boolean countsAsAccess, Digest expected) {}
+    /**
+     * One digest read in the batch; see {@link PeerRequest.ReadDigest}.
+     *
+     * @param expected {@link Digest#ABSENT} if the sender is still reading its own cell. The read then gets an
+     *     individual reply, and a shard that has only such reads may omit the {@link DigestsCompared}.
+     */
+    public record Read(long id, long epoch, Key key, boolean countsAsAccess, Digest expected) {
+        public boolean hasExpectedDigest() {
+            return !expected.equals(Digest.ABSENT);
+        }
+    }
 
     /** Converts one read of this batch to a standalone request. */
     public PeerRequest.ReadDigest request(Read read) {
