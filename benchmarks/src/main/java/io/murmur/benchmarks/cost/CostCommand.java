@@ -39,6 +39,9 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
     /** The row that has no load of its own, but reports the peak memory of the preceding rows. */
     private static final String MEMORY = "memory";
 
+    /** The row of {@link FullCacheLoad}. */
+    private static final String DISK = "disk";
+
     @Option(names = "--clients", defaultValue = "64", description = "number of connections (default: ${DEFAULT-VALUE})")
     private int clients;
 
@@ -72,7 +75,7 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
                         RedisLoads.MANY_KEYS)
                 .flatMap(List::stream)
                 .map(Row::name);
-        return Stream.concat(loads, Stream.of(MEMORY)).toList();
+        return Stream.concat(loads, Stream.of(MEMORY, DISK)).toList();
     }
 
     @Override
@@ -91,14 +94,35 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
         if (options().rows().contains(RedisLoads.COLD.name())) {
             measureColdStarts(report);
         }
-        if (!options().rows().equals(List.of(RedisLoads.COLD.name()))) {
+        // Measured first, because the warm servers keep their ports until the end.
+        Map<String, Long> diskBytes = options().rows().contains(DISK) ? measureDiskSpace() : Map.of();
+        if (!List.of(RedisLoads.COLD.name(), DISK).containsAll(options().rows())) {
             measureWarmServers(report);
+        }
+        if (!diskBytes.isEmpty()) {
+            report.addDiskSpace(diskBytes);
         }
         return true;
     }
 
+    private Map<String, Long> measureDiskSpace() throws IOException, InterruptedException {
+        Map<String, Long> bytes = new LinkedHashMap<>();
+        for (Build build : builds()) {
+            try (LocalCluster nodes = cluster().start(build)) {
+                bytes.put(
+                        build.name(),
+                        FullCacheLoad.meanDiskBytes(generator(Server.of(build.name(), nodes)), nodes.dataFolder(0)));
+            }
+        }
+        return bytes;
+    }
+
     private RedisLoads loads(Server server) {
-        return new RedisLoads(new LoadGenerator(server, clients, keys, options().time()), keys, valueBytes, bulk);
+        return new RedisLoads(generator(server), keys, valueBytes, bulk);
+    }
+
+    private LoadGenerator generator(Server server) {
+        return new LoadGenerator(server, clients, keys, options().time());
     }
 
     private void measureColdStarts(CostReport report) throws IOException, InterruptedException {

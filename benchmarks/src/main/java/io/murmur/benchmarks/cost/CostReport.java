@@ -34,10 +34,20 @@ final class CostReport {
     /** Adds a table with each server's peak resident memory in bytes. */
     void addMemory(Map<String, Long> servers) {
         page.header("server", "peak resident memory (VmHWM) of the largest process, MiB");
+        addSizes("peak resident memory", "peakResidentBytes", servers);
+    }
+
+    /** Adds a table with each server's disk space in bytes. */
+    void addDiskSpace(Map<String, Long> servers) {
+        page.header("server", "mean disk space of a node with a full cache of 64 MiB, MiB");
+        addSizes("disk space", "diskBytes", servers);
+    }
+
+    private void addSizes(String load, String field, Map<String, Long> servers) {
         servers.forEach((server, bytes) -> {
-            page.row(server, cell("%,.0f", server, servers, peak -> peak / (double) (1 << 20)));
-            Map<String, Object> fields = fields("cost", "peak resident memory", server);
-            fields.put("peakResidentBytes", bytes);
+            page.row(server, cell("%,.0f", server, servers, size -> size / (double) (1 << 20)));
+            Map<String, Object> fields = fields("cost", load, server);
+            fields.put(field, bytes);
             page.fact(fields);
         });
     }

@@ -207,7 +207,7 @@ public class LocalCluster implements AutoCloseable {
         command.addAll(List.of("--set", "advertised-host=" + hosts.name(node)));
         command.addAll(List.of("--port", String.valueOf(port(node)), "--http-port", String.valueOf(httpPort(node))));
         command.addAll(List.of("--resp-port", String.valueOf(respPort(node))));
-        command.addAll(List.of("--data", folder.resolve(name(node)).toString()));
+        command.addAll(List.of("--data", dataFolder(node).toString()));
         command.addAll(List.of("--zone", "zone-" + name(node % founders)));
         for (int seed = 0; seed < Math.min(founders, MAX_SEEDS); seed++) {
             command.addAll(List.of("--seed", hosts.name(seed) + ":" + port(seed)));
@@ -277,6 +277,10 @@ public class LocalCluster implements AutoCloseable {
         return nodes;
     }
 
+    public Path dataFolder(int node) {
+        return folder.resolve(name(node));
+    }
+
     /** Returns the node's current or most recent process. */
     public Process process(int node) {
         return processes[node];
@@ -307,8 +311,7 @@ public class LocalCluster implements AutoCloseable {
 
     /** Returns the token that authorizes HTTP changes on a started node. */
     public String httpToken(int node) throws IOException {
-        return Files.readString(folder.resolve(name(node)).resolve("http-token"))
-                .strip();
+        return Files.readString(dataFolder(node).resolve("http-token")).strip();
     }
 
     /** Returns whether the node's process is alive. */
