@@ -80,7 +80,8 @@ final class KeyCountCheck {
             storage.scan(0, Slots.COUNT - 1, null, Integer.MAX_VALUE, outcome -> {
                 if (outcome instanceof ScanOutcome.CellPage page) {
                     page.entries().stream()
-                            .filter(entry -> entry.key().cache().equals(cache))
+                            .filter(entry ->
+                                    entry.key().isEntry() && entry.key().cache().equals(cache))
                             .forEach(entry -> {
                                 if (entry.cell() instanceof Cell.Live live) {
                                     stored[live.expiresAtMillis() == Cell.NEVER ? 0 : 1]++;
