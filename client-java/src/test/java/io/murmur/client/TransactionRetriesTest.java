@@ -74,6 +74,20 @@ class TransactionRetriesTest {
     }
 
     @Test
+    void usesANewSessionAfterAFailure() {
+        onCommits(reply(new ClientReply.Failed(new Failure.BadRequest("rejected"))), reply(COMMITTED));
+        RequestOptions options = RequestOptions.defaults().timeout(Duration.ofMinutes(3));
+
+        assertThatThrownBy(() -> write(options)).isInstanceOf(InvalidRequestException.class);
+        write(options);
+
+        assertThat(commits)
+                .map(it -> Objects.requireNonNull(it.commitId()).session())
+                .hasSize(2)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     @Tag("soak") // It must wait for a timeout that a slow reply does not reach.
     void failsWithoutEffectIfConflictsUseUpTheTimeout() {
         onCommits(reply(CONFLICT));

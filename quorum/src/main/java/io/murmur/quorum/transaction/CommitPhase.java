@@ -126,7 +126,7 @@ final class CommitPhase implements Phase {
                 transaction.end();
                 transaction.unlock(proposing.isEmpty() ? LockAction.UNLOCK_UNCHANGED : LockAction.UNLOCK_ALL);
                 transaction.calls().forEach(call -> call.complete(coordinator.stamp(), 0));
-            } else if (hasOldBallot()) {
+            } else if (hasOldBallot() || coordinator.decisions().isTooLateToCommit(record)) {
                 transaction.retry();
             } else if (transaction.batch().arePending()) {
                 decide(record);

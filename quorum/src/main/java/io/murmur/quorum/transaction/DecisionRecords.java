@@ -170,7 +170,15 @@ final class DecisionRecords {
 
     /** Returns the atomic operation that stores a decision. */
     Decide step(Decision decision) {
-        return new Decide(
-                decision, decision.transactionId().wallMillis() + commitWindow().toMillis());
+        return new Decide(decision, deadlineMillis(decision.transactionId()));
+    }
+
+    /** Returns whether a transaction's {@link #commitWindow} has passed. */
+    boolean isTooLateToCommit(Lease lease) {
+        return coordinator.context().wallMillis() > deadlineMillis(lease.transactionId());
+    }
+
+    private long deadlineMillis(Version transactionId) {
+        return transactionId.wallMillis() + commitWindow().toMillis();
     }
 }

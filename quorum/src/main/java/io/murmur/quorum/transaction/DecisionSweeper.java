@@ -17,14 +17,17 @@ import io.murmur.quorum.paxos.TransactionStep;
 import io.murmur.quorum.transaction.DecisionRecords.Lease;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes old {@linkplain DecisionRecords decision records}, with one atomic operation at a time. Confined to the
- * shard's thread.
+ * Deletes old {@linkplain DecisionRecords decision records}, one step at a time. Confined to the shard's thread.
  *
  * <p>A pass first deletes the shard's own free records, which have no intents. It then scans the partitions of which
  * this node is the first live replica for abandoned records, such as those of a node that has restarted. It deletes a
@@ -43,6 +46,7 @@ public final class DecisionSweeper {
 
     private static final Duration STEP_PAUSE = Duration.ofMillis(2);
     private static final int SCAN_LIMIT = 32;
+    private static final int RELEASES_PER_STEP = 32;
 
     private final TransactionCoordinator coordinator;
     private final CallContext context;
@@ -51,16 +55,24 @@ public final class DecisionSweeper {
     /** The remaining steps of the current pass. Each ends by calling {@link #next}. */
     private final Deque<Runnable> steps = new ArrayDeque<>();
 
+    /** The intents that remain to be replaced for each confirmed commit, so that a failure loses no progress. */
+    private final Map<Lease, Decision.Intents> unreleased = new LinkedHashMap<>();
+
     private boolean isStopped;
 
-    /** Deletes a record, unless it holds a later transaction. */
-    public record Delete(Version transactionId) implements TransactionStep<Boolean> {
+    /**
+     * Deletes a record, unless it holds a later transaction. The result is false if it is too early for that.
+     *
+     * @param notBeforeMillis the earliest cluster time, because the clock may have been ahead when the step was queued
+     */
+    public record Delete(Version transactionId, long notBeforeMillis) implements TransactionStep<Boolean> {
         @Override
         public Update<Boolean> apply(Cell.@Nullable Live current, long wallMillis) {
             Decision last = Decision.in(current);
-            return last == null || last.transactionId().isAfter(transactionId)
-                    ? new Update.Keep<>(false)
-                    : new Update.Remove<>(true);
+            if (last == null || last.transactionId().isAfter(transactionId)) {
+                return new Update.Keep<>(true);
+            }
+            return wallMillis < notBeforeMillis ? new Update.Keep<>(false) : new Update.Remove<>(true);
         }
     }
 
@@ -100,15 +112,21 @@ public final class DecisionSweeper {
                     steps.add(() -> delete(lease));
                 }
             }
+            unreleased.forEach((lease, intents) -> steps.add(() -> release(lease, intents)));
             scanLater(slotsToScan(ring), null);
         }
         next();
     }
 
     private boolean isOlder(Version transactionId, int windows) {
-        return context.wallMillis() - transactionId.wallMillis()
-                > windows * records.commitWindow().toMillis()
-                        + context.hybridClock().maxSkewMillis();
+        return context.wallMillis() > millisAtAge(transactionId, windows);
+    }
+
+    /** Returns the time at which a transaction is a number of commit windows old on every node's clock. */
+    private long millisAtAge(Version transactionId, int windows) {
+        return transactionId.wallMillis()
+                + windows * records.commitWindow().toMillis()
+                + context.hybridClock().maxSkewMillis();
     }
 
     private SlotSet slotsToScan(Ring ring) {
@@ -154,8 +172,8 @@ public final class DecisionSweeper {
     /** Determines the outcome of a transaction, because the local decision may never have reached a majority. */
     private void recover(Lease lease, Decision local) {
         Decision.Intents intents = local.intents();
-        if (local.isCommit() && intents == null) {
-            // Any key may still have an intent.
+        // If a commit lists no intents, any key may still have one.
+        if ((local.isCommit() && intents == null) || unreleased.containsKey(lease)) {
             next();
             return;
         }
@@ -164,24 +182,37 @@ public final class DecisionSweeper {
                 if (!done.result()) {
                     steps.push(() -> delete(lease));
                 } else if (intents != null) {
-                    steps.push(() -> release(lease, intents, 0));
+                    steps.push(() -> release(lease, intents));
                 }
             }
         });
     }
 
-    /** Replaces the intents of a committed transaction from an index on, and then deletes its record. */
-    private void release(Lease lease, Decision.Intents intents, int index) {
-        if (index == intents.keys().size()) {
+    /** Replaces the intents of a committed transaction in several steps, and then deletes its record. */
+    private void release(Lease lease, Decision.Intents intents) {
+        List<Key> keys = intents.keys();
+        if (keys.isEmpty()) {
+            unreleased.remove(lease);
             delete(lease);
             return;
         }
-        Key key = intents.keys().get(index);
-        update(key, LEVEL, new LockResolver.Release(lease.transactionId(), true), outcome -> {
-            if (outcome instanceof CasOutcome.Done<Boolean> || isDroppedSince(key.cache(), intents.epoch())) {
-                steps.push(() -> release(lease, intents, index + 1));
-            }
-        });
+        unreleased.put(lease, intents);
+        int count = Math.min(keys.size(), RELEASES_PER_STEP);
+        Decision.Intents rest = new Decision.Intents(intents.epoch(), keys.subList(count, keys.size()));
+        LockResolver.Release release = new LockResolver.Release(lease.transactionId(), true);
+        List<Boolean> results = new ArrayList<>();
+        for (Key key : keys.subList(0, count)) {
+            coordinator.update(key, LEVEL, release, WaitRecorder.NONE, outcome -> {
+                results.add(
+                        outcome instanceof CasOutcome.Done<Boolean> || isDroppedSince(key.cache(), intents.epoch()));
+                if (results.size() == count) {
+                    if (!results.contains(false)) {
+                        steps.add(() -> release(lease, rest));
+                    }
+                    next();
+                }
+            });
+        }
     }
 
     /** Returns whether a cache has been dropped. Without a later ring, this node may not know of it yet. */
@@ -191,8 +222,9 @@ public final class DecisionSweeper {
     }
 
     private void delete(Lease lease) {
-        update(lease.key(), lease.level(), new Delete(lease.transactionId()), outcome -> {
-            if (outcome instanceof CasOutcome.Done<Boolean>) {
+        Delete delete = new Delete(lease.transactionId(), millisAtAge(lease.transactionId(), FREE_AGE));
+        update(lease.key(), lease.level(), delete, outcome -> {
+            if (outcome instanceof CasOutcome.Done<Boolean> done && done.result()) {
                 records.onDeleted(lease);
             }
         });

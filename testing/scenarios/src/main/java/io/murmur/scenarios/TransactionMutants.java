@@ -151,7 +151,7 @@ final class TransactionMutants {
             "DecisionSweepTest#staleReplicaDoesNotDeleteALaterCommit",
             onStep(
                     DecisionSweeper.Delete.class,
-                    it -> new DecisionSweeper.Delete(it.transactionId().later(60_000))));
+                    it -> new DecisionSweeper.Delete(it.transactionId().later(60_000), it.notBeforeMillis())));
 
     /** The sweeper completes a transaction whose commit only its own replica has stored. */
     static final Mutant TRUST_LOCAL_COMMIT =

@@ -200,13 +200,13 @@ class CommitRulesTest {
         Client client = new Client(mutant);
         IdempotencyKey first = client.nodes.newOrigin(0);
         client.commit(0, 1, first, INCREMENT);
-        for (int session = 2; session <= 130; session++) {
+        for (int session = 2; session <= 34; session++) {
             client.commit(0, new CommitId(new UUID(session, 1), 1), client.nodes.newOrigin(0), INCREMENT);
         }
 
         client.commit(1, 1, retryOf(first), INCREMENT);
 
-        assertThat(client.counter()).isEqualTo(mutant == Mutant.NONE ? 130 : 131);
+        assertThat(client.counter()).isEqualTo(mutant == Mutant.NONE ? 34 : 35);
     }
 
     @Test
@@ -225,7 +225,7 @@ class CommitRulesTest {
         assertThat(attemptFrom(Mutant.NONE, Duration.ofHours(-1)))
                 .isInstanceOfSatisfying(
                         Failed.class, it -> assertThat(it.failure()).isInstanceOf(Failure.Timeout.class));
-        assertThat(attemptFrom(Mutant.NONE, Duration.ofHours(1)))
+        assertThat(attemptFrom(Mutant.NONE, ClusterScenario.MAX_CLOCK_DRIFT.multipliedBy(4)))
                 .isInstanceOfSatisfying(
                         Failed.class, it -> assertThat(it.failure()).isInstanceOf(Failure.ClockDrift.class));
         assertThat(attemptFrom(TransactionMutants.IGNORE_AGE_OF_COMMIT, Duration.ofHours(-1)))

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.TransactionLock;
+import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
@@ -25,6 +26,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.transaction.Decision;
+import io.murmur.quorum.transaction.DecisionSweeper;
 import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import io.murmur.simulation.ClusterScenario;
@@ -32,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -269,12 +272,49 @@ class DecisionSweepTest {
     @Test
     void abandonedIntentIsRolledBackWithoutARequest() {
         TransactionCluster cluster = start(Mutant.NONE);
-        storeIntent(cluster);
+        Version id = storeIntent(cluster);
+        // The completion record lies beyond the first page of the scan.
+        for (int index = 0; index < 70; index++) {
+            cluster.store(
+                    sweeper(cluster), Key.inSlot(RECORD.cache(), KeyKind.DECISION, 0, "l" + index), counter(1, id));
+        }
+        Key completion = Key.inSlot(RECORD.cache(), KeyKind.DECISION, 0, "s" + new UUID(1, 1));
+        storeEverywhere(cluster, completion, Objects.requireNonNull(cluster.stored(sweeper(cluster), A)));
         restart(cluster, sweeper(cluster));
         cluster.world.run(LIFETIME);
 
         assertThat(cluster.stored(sweeper(cluster), A) instanceof Cell.Live).isFalse();
+        assertThat(cluster.stored(sweeper(cluster), completion) instanceof Cell.Live)
+                .isFalse();
+        assertThat(records(cluster)).isEqualTo(70);
+    }
+
+    @Test
+    void deletionKeepsAnAbortAfterTheClockHasGoneBack() {
+        Version id = Version.before(1_000);
+        Cell.Live abort = new Cell.Live(id, Cell.NEVER, Decision.of(id, false).value());
+        DecisionSweeper.Delete delete = new DecisionSweeper.Delete(id, 5_000);
+
+        assertThat(delete.apply(abort, 4_999)).isEqualTo(new Update.Keep<>(false));
+        assertThat(delete.apply(abort, 5_000)).isEqualTo(new Update.Remove<>(true));
+    }
+
+    @Test
+    @Tag("slow")
+    void releaseOfALargeCommitResumesAfterAFailure() {
+        TransactionCluster cluster = start(Mutant.NONE);
+        List<Key> keys = TransactionCluster.keys(70);
+        commitAndLoseCoordinator(cluster, keys);
+        Hold unreachable = cluster.hold(sent -> sent.isFor(keys.get(40)));
+        cluster.world.run(LIFETIME.multipliedBy(2));
+        assertThat(records(cluster)).isOne();
+
+        Hold repeated = cluster.hold(sent -> sent.isFor(keys.getFirst()));
+        unreachable.drop();
+        cluster.world.run(LIFETIME);
         assertThat(records(cluster)).isZero();
+        repeated.drop();
+        assertThat(cluster.increment(sweeper(cluster), keys).result()).containsOnly(1);
     }
 
     private static Version newId(TransactionCluster cluster) {

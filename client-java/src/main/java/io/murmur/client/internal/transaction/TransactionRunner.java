@@ -133,12 +133,9 @@ public final class TransactionRunner {
             CommitId id = last == null
                     ? new CommitId(UUID.randomUUID(), 0)
                     : new CommitId(last.session(), last.sequence() + 1);
-            OneKey conflict;
-            try {
-                conflict = sender.commit(log.steps(), id);
-            } finally {
-                idleSessions.addFirst(id);
-            }
+            OneKey conflict = sender.commit(log.steps(), id);
+            // A failure discards the session, because another client's commit may block their shared completion record.
+            idleSessions.addFirst(id);
             return isAccepted(conflict);
         }
 

@@ -122,7 +122,9 @@ public final class CommitCoordinator {
         CompletionRecord record = null;
         // Only a write needs a record, and a user who may only read must not be able to store one.
         if (id != null && origin != null && commit.requests().stream().anyMatch(ClientRequest.OneKey::isWrite)) {
-            long excessMillis = origin.version().wallMillis() - clock.wallMillis() - CompletionRecord.MAX_LEAD_MILLIS;
+            long excessMillis = origin.startMillis()
+                    - clock.wallMillis()
+                    - CompletionRecord.maxLeadMillis(settings.maxClockDrift());
             if (excessMillis > 0) {
                 reply.accept(new ClientReply.Failed(new Failure.ClockDrift(excessMillis, Failure.Effect.NONE)));
                 return;

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * It is written in the same transaction as the changes, so all attempts of a commit have one outcome. See Lee et al.,
  * "Implementing Linearizability at Large Scale and Low Latency" (SOSP 2015).
  *
- * <p>The record lies in the partition of the commit's first key, so no other partition can block the commit. It
- * outlives the last moment at which an attempt may run.
+ * <p>The record lies in the partition of the commit's first key, and outlives the last moment at which an attempt may
+ * run. Another session's interrupted commit blocks it for as long as that commit's decision record is unreachable.
  *
  * @param sessionKey the session's own record, which release 0.2.0 uses instead; null if no node of that release can
  *     have run an attempt
@@ -43,13 +43,10 @@ record CompletionRecord(
     /** The number of records for each partition and level. Commits that share a record take turns. */
     static final int RECORDS_PER_PARTITION = 256;
 
-    /** Keeps the removal of a commit with a short timeout from rejecting an earlier one with a longer timeout. */
-    private static final long MIN_KEEP_MILLIS = Duration.ofMinutes(1).toMillis();
-
     /** The cache of the decision records, which is never cleared, evicted or dropped. */
     private static final String CACHE = SystemCache.of(Caches.FUNCTIONS);
 
-    /** How far the start of a commit may lie in the future. */
+    /** How far in the future any node accepts the start of a commit. Release 0.2.0 has no other limit. */
     static final long MAX_LEAD_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** The longest timeout of a client. */
@@ -97,6 +94,11 @@ record CompletionRecord(
                 origin.startMillis() + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + maxSkewMillis);
     }
 
+    /** Returns how far a start may lie in the future. Once removed, it rejects the commits that start before it. */
+    static long maxLeadMillis(Duration maxClockDrift) {
+        return Math.min(MAX_LEAD_MILLIS, 2 * maxClockDrift.toMillis());
+    }
+
     /** Returns the keys that an attempt reads. */
     List<Key> keys() {
         return sessionKey == null ? List.of(key) : List.of(key, sessionKey);
@@ -141,11 +143,7 @@ record CompletionRecord(
 
     private void store(TransactionRun run, int outcome) {
         Completions completions = new Completions(run.get(key));
-        long keepUntilMillis = Math.max(lastRunMillis, startMillis + MIN_KEEP_MILLIS);
-        completions.put(
-                id.session(),
-                new Completions.Entry(id.sequence(), outcome, startMillis, keepUntilMillis),
-                run.wallMillis());
+        completions.put(id.session(), new Completions.Entry(id.sequence(), outcome, startMillis));
         put(run, key, completions.encode());
         if (isUpgrading) {
             ByteBuffer out = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)

@@ -1,12 +1,10 @@
 package io.murmur.datatypes.operation;
 
-import com.google.common.collect.Maps;
 import io.murmur.model.Cell;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -18,19 +16,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class Completions {
 
-    static final int MAX_ENTRIES = 128;
+    static final int MAX_ENTRIES = 32;
 
-    private static final int ENTRY_BYTES = 5 * Long.BYTES + Integer.BYTES;
+    private static final int ENTRY_BYTES = 4 * Long.BYTES + Integer.BYTES;
 
     /**
      * A session's last commit.
      *
      * @param startMillis the latest start of any of the session's commits in this record
-     * @param keepUntilMillis the time at which the entry is removed even if the record is not full
      */
-    record Entry(long sequence, int outcome, long startMillis, long keepUntilMillis) {}
+    record Entry(long sequence, int outcome, long startMillis) {}
 
-    private final Map<UUID, Entry> entries = new LinkedHashMap<>();
+    private final SequencedMap<UUID, Entry> entries = new LinkedHashMap<>();
     private long removedStartMillis = Long.MIN_VALUE;
 
     /** Decodes a record's value or tombstone. */
@@ -39,9 +36,7 @@ final class Completions {
             ByteBuffer in = ByteBuffer.wrap(live.bytes());
             removedStartMillis = in.getLong();
             while (in.hasRemaining()) {
-                entries.put(
-                        new UUID(in.getLong(), in.getLong()),
-                        new Entry(in.getLong(), in.getInt(), in.getLong(), in.getLong()));
+                entries.put(new UUID(in.getLong(), in.getLong()), new Entry(in.getLong(), in.getInt(), in.getLong()));
             }
         }
     }
@@ -56,24 +51,16 @@ final class Completions {
         return startMillis <= removedStartMillis;
     }
 
-    /** Stores a session's commit. First removes the expired entries, and the oldest one if the record is full. */
-    void put(UUID session, Entry entry, long wallMillis) {
+    /** Stores a session's commit. First removes the oldest entry if the record is full. */
+    void put(UUID session, Entry entry) {
         Entry previous = Objects.requireNonNullElse(entries.remove(session), entry);
-        List.copyOf(Maps.filterValues(entries, it -> it.keepUntilMillis() < wallMillis)
-                        .keySet())
-                .forEach(this::remove);
         if (entries.size() >= MAX_ENTRIES) {
-            remove(entries.keySet().iterator().next());
+            Entry oldest = entries.sequencedValues().removeFirst();
+            removedStartMillis = Math.max(removedStartMillis, oldest.startMillis());
         }
         // A client's clock can go back between two commits.
         long startMillis = Math.max(previous.startMillis(), entry.startMillis());
-        entries.put(session, new Entry(entry.sequence(), entry.outcome(), startMillis, entry.keepUntilMillis()));
-    }
-
-    private void remove(UUID session) {
-        removedStartMillis = Math.max(
-                removedStartMillis,
-                Objects.requireNonNull(entries.remove(session)).startMillis());
+        entries.put(session, new Entry(entry.sequence(), entry.outcome(), startMillis));
     }
 
     byte[] encode() {
@@ -83,8 +70,7 @@ final class Completions {
                 .putLong(session.getLeastSignificantBits())
                 .putLong(entry.sequence())
                 .putInt(entry.outcome())
-                .putLong(entry.startMillis())
-                .putLong(entry.keepUntilMillis()));
+                .putLong(entry.startMillis()));
         return out.array();
     }
 }

@@ -4,8 +4,8 @@ import io.murmur.cluster.Storage;
 import io.murmur.datatypes.collection.ExpiringElements;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyKind;
 import io.murmur.model.RangeTombstone;
-import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -126,18 +126,23 @@ final class FlatExpiryScan {
             Key key = entry.key();
             budgetBytes -= key.bytes().length + entry.cell().weightBytes();
             // The deletion is an atomic operation, so it first resolves an intent.
-            long expiry = isAbandonedIntent(entry, nowMillis) ? nowMillis : firstExpiry(key, entry.cell());
+            boolean isIntent = isAbandonedIntent(entry.cell(), nowMillis);
+            long expiry = isIntent ? nowMillis : firstExpiry(key, entry.cell());
             if (expiry > nowMillis) {
                 schedule(partition, expiry);
             } else if (Cell.visible(entry.cell(), nowMillis) != null
                     && expired.caches().get(key.cache()) != null) {
                 budgetBytes -= REQUEST_BYTES;
-                deletions.add(expired.delete(key));
+                CompletableFuture<Void> deletion = expired.delete(key);
+                // An intent that cannot be resolved now is left to the daily scan.
+                deletions.add(isIntent ? deletion.exceptionally(failure -> null) : deletion);
             }
         }
         Key last = page.continueAfter();
         if (last != null) {
-            position = new Position(partition, RangeTombstone.skipSystemCache(last));
+            // Unlike pages, completion records can hold intents.
+            Key after = last.kind() == KeyKind.DECISION ? last : RangeTombstone.skipSystemCache(last);
+            position = new Position(partition, after);
         }
         PageRequests.inBackground(store, expired.loop())
                 .whenDone(
@@ -149,10 +154,9 @@ final class FlatExpiryScan {
                         failure -> retryLater(partition));
     }
 
-    private boolean isAbandonedIntent(Storage.KeyedCell entry, long nowMillis) {
-        return entry.cell() instanceof Cell.Live live
+    private boolean isAbandonedIntent(Cell cell, long nowMillis) {
+        return cell instanceof Cell.Live live
                 && live.kind() == TypedValue.Kind.LOCK
-                && !SystemCache.is(entry.key().cache())
                 && nowMillis - live.version().wallMillis()
                         > store.settings().grace().toMillis();
     }

@@ -73,9 +73,19 @@ class CompletionRecordTest {
     void removedCommitDoesNotRunAgainAlthoughClocksWentBack() {
         attempt(SESSION, 1, NOW);
         attempt(SESSION, 2, NOW - 100);
-        attempt(new UUID(1, 0), 1, NOW + 61_000);
+        for (int session = 1; session <= Completions.MAX_ENTRIES; session++) {
+            attempt(new UUID(session, 0), 1, NOW + 1);
+        }
 
         assertUnknown(attempt(SESSION, 1, NOW));
+    }
+
+    @Test
+    void slowCommitRunsWhileItsRecordHasRoom() {
+        attempt(new UUID(1, 0), 1, NOW + 1);
+        attempt(new UUID(2, 0), 1, NOW + 600_000);
+
+        assertThat(attempt(SESSION, 1, NOW)).isNull();
     }
 
     @Test
