@@ -26,7 +26,7 @@ config:
   rejoin: archive
 javaOptions: ""
 
-# The heap may use 60 % of the memory limit.
+# A node sizes its heap, row cache and buffers from the memory limit, which should be at least 512Mi.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
   limits: {memory: 1Gi}

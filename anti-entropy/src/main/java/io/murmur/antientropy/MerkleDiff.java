@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,8 @@ final class MerkleDiff {
 
     /** Limits the local keys that are compared in one step, if the source lacks a long run of them. */
     static final int MAX_COMPARED_KEYS = 1 << 14;
+
+    private static final int MAX_COMPARED_KEY_BYTES = 1 << 20;
 
     private final SyncContext context;
     private final Scope scope;
@@ -451,6 +454,8 @@ final class MerkleDiff {
      */
     private void compare(LeafSelection leaf, @Nullable Key after, @Nullable Key upTo, List<KeyDigest> theirs) {
         TreeMap<Key, Digest> ours = new TreeMap<>();
+        int[] keyBytes = {0};
+        BooleanSupplier hasCapacity = () -> ours.size() < MAX_COMPARED_KEYS && keyBytes[0] < MAX_COMPARED_KEY_BYTES;
         replica.scan(
                 leaf.slot(),
                 leaf.slot(),
@@ -459,11 +464,12 @@ final class MerkleDiff {
                     boolean isWithin = upTo == null || entry.key().compareTo(upTo) <= 0;
                     if (isWithin && leaf.has(entry.key())) {
                         ours.put(entry.key(), Digest.of(entry.cell()));
+                        keyBytes[0] += entry.key().bytes().length;
                     }
-                    return isWithin && ours.size() < MAX_COMPARED_KEYS;
+                    return isWithin && hasCapacity.getAsBoolean();
                 },
                 () -> {
-                    if (ours.size() < MAX_COMPARED_KEYS) {
+                    if (hasCapacity.getAsBoolean()) {
                         reconcile(leaf, upTo, theirs, ours);
                     } else {
                         Key last = ours.lastKey();

@@ -8,9 +8,12 @@ import io.murmur.node.config.ConfigurationException;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.memory.HeapSizer;
+import io.murmur.node.memory.MachineMemory;
 import io.murmur.node.memory.MappedFileReleaser;
+import io.murmur.node.memory.MemoryPlan;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,6 +103,7 @@ final class NodeCommand extends Subcommand {
         try {
             configuration = ConfigurationReader.read(file, System.getenv(), flags());
             System.setProperty("murmur.node", configuration.name());
+            logMemory(configuration.memory());
             HeapSizer.start(configuration.shards());
             Fatal fatal = fatal();
             Invariants.setDefaultHandler(fatal::stop);
@@ -118,6 +122,37 @@ final class NodeCommand extends Subcommand {
         }
         stop.await();
         return 0;
+    }
+
+    /** Returns the setting {@code memory} in bytes, or its default. */
+    long memoryBytes() {
+        // A pipe can be read only once, and the node needs its content.
+        Path rereadable = file != null && Files.isRegularFile(file) ? file : null;
+        return ConfigurationReader.readMemory(rereadable, System.getenv(), flags())
+                .orElseGet(() -> MachineMemory.detect().defaultNodeBytes());
+    }
+
+    private static void logMemory(MemoryPlan plan) {
+        Logger log = LoggerFactory.getLogger(Node.class);
+        long neededBytes = MemoryPlan.memoryBytesFor(Runtime.getRuntime().maxMemory());
+        long limitBytes = MachineMemory.detect().limitBytes();
+        log.info(
+                "memory: up to {} MiB, with {} MiB of heap and a row cache of {} MiB",
+                neededBytes >> 20,
+                plan.heapBytes() >> 20,
+                plan.rowCacheBytes() >> 20);
+        if (neededBytes > limitBytes) {
+            log.warn(
+                    "the node may be killed under load, because only {} MiB of memory are available;"
+                            + " provide more, or lower 'memory' or -Xmx",
+                    limitBytes >> 20);
+        }
+        if (plan.neededHeapBytes() > plan.heapBytes()) {
+            log.warn(
+                    "the node may need {} MiB of heap under load; raise 'memory' or -Xmx,"
+                            + " or lower 'shards' or 'storage.memtable-bytes'",
+                    plan.neededHeapBytes() >> 20);
+        }
     }
 
     private Map<String, String> flags() {

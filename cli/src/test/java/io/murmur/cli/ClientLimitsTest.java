@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Verifies that greedy clients cannot take down a node process that has 400 file descriptors and a heap of 128 MiB. */
+/** Verifies that greedy clients cannot take down a node process that has 400 file descriptors and a heap of 256 MiB. */
 @Tag("slow")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ClientLimitsTest {

@@ -41,7 +41,7 @@ class CpuLimitTest {
     @TempDir
     Path folder = Path.of("");
 
-    private final List<CpuLimit> limits = new ArrayList<>();
+    private final List<ControlGroup> limits = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicInteger increments = new AtomicInteger();
     private volatile int restartingNode = NO_NODE;
@@ -51,7 +51,7 @@ class CpuLimitTest {
     void removeLimits() {
         isDone = true;
         threads.shutdownNow();
-        limits.forEach(CpuLimit::close);
+        limits.forEach(ControlGroup::close);
     }
 
     /**
@@ -100,7 +100,7 @@ class CpuLimitTest {
 
     private void limit(LocalCluster cluster, double cores) throws IOException {
         for (int node = 0; node < NODES; node++) {
-            limits.add(new CpuLimit(cores));
+            limits.add(ControlGroup.ofCores(cores));
             limits.getLast().add(cluster.process(node));
         }
     }

@@ -51,6 +51,13 @@ final class LauncherTest {
             }
             """;
 
+    private static final String HEAP_OPTION = """
+            package io.murmur.cli;
+            public final class HeapOption {
+                public static void main(String[] arguments) { System.out.println("-Xmx128m"); }
+            }
+            """;
+
     private static Path home;
     private static Path target;
 
@@ -149,6 +156,15 @@ final class LauncherTest {
     }
 
     @Test
+    void sizesTheHeapUnlessTheUserDoes() throws IOException, InterruptedException {
+        String print = "-XX:+PrintCommandLineFlags ";
+        String heap = "-XX:MaxHeapSize=" + (128 << 20) + " ";
+
+        assertThat(murmur(print)).contains(heap);
+        assertThat(murmur(print + "-XX:MaxRAMPercentage=50")).doesNotContain(heap);
+    }
+
+    @Test
     void userHeapOptionsTakePrecedence() throws IOException, InterruptedException {
         String print = "-XX:+PrintCommandLineFlags ";
         String sizedByNode = "-XX:G1ExpandByPercentOfAvailable=0";
@@ -171,7 +187,10 @@ final class LauncherTest {
                     }
                 }
                 """.formatted(build);
-        jar(JAR, List.of("io/murmur/cli/Main", "io/murmur/cli/TrainingRun"), List.of(source, TRAINING_RUN));
+        jar(
+                JAR,
+                List.of("io/murmur/cli/Main", "io/murmur/cli/TrainingRun", "io/murmur/cli/HeapOption"),
+                List.of(source, TRAINING_RUN, HEAP_OPTION));
     }
 
     private static void buildLibrary(String name, String build) throws IOException {

@@ -22,7 +22,7 @@ public class NodeProcesses extends LocalCluster {
     public static final int CLUSTER_MODE_OFFSET = 10_000;
 
     /** Options for a small JVM that starts quickly. */
-    public static final List<String> SMALL_JVM = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    public static final List<String> SMALL_JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     /** Makes requests cross event loops even on a machine with two cores. */
     private static final String SEVERAL_SHARDS = "shards=3";

@@ -176,8 +176,8 @@ public final class Engine implements Receiver {
                 this::isDown,
                 settings.membership().caches());
         this.changes = new ChangeTracker(feeds, false);
-        this.journals = new ChangeJournals(feeds, settings.minKeysPerReport());
-        this.invalidations = new InvalidationFeeds(feeds);
+        this.journals = new ChangeJournals(feeds, settings.minKeysPerReport(), settings.heapBytes());
+        this.invalidations = new InvalidationFeeds(feeds, settings.heapBytes());
         this.keyCountEstimator = new KeyCountEstimator(clock, shards, this::ring);
         this.cleanup = new Cleanup(settings, control, testHooks.cleanup(new ShardCleanupSteps(shards, store)));
         this.pages = new PageStore(

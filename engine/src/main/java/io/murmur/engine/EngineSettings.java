@@ -1,6 +1,7 @@
 package io.murmur.engine;
 
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.cluster.HeapShare;
 import io.murmur.datatypes.page.PageSettings;
 import io.murmur.handoff.HintSettings;
 import io.murmur.model.ring.Member;
@@ -21,6 +22,7 @@ import java.util.function.IntFunction;
  * @param minKeysPerReport minimum number of changed keys, per shard in the cluster, for which the change feed takes
  *     values from change reports; fewer keys are cheaper to read directly
  * @param cleanupDelay time between the end of a ring change and the {@link Cleanup}, in which earlier requests finish
+ * @param heapBytes the node's heap, from which each {@link HeapShare} follows
  */
 public record EngineSettings(
         Member self,
@@ -33,4 +35,5 @@ public record EngineSettings(
         Duration inspectionTimeout,
         int minKeysPerReport,
         Duration cleanupDelay,
-        PageSettings pages) {}
+        PageSettings pages,
+        long heapBytes) {}

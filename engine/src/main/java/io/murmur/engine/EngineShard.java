@@ -7,6 +7,7 @@ import io.murmur.cache.CacheShard;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.size.NodeSizes;
 import io.murmur.cluster.ClockStatus;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
@@ -218,8 +219,7 @@ public final class EngineShard {
         this.views = new ViewCoordinator(loop, clock, quorumSettings, pages, waiters, reader);
         this.commits = new CommitCoordinator(
                 loop, clock, rings, quorum.plans()::localRegion, quorumSettings, quorum.limits(), pages);
-        long previewBytes =
-                settings.pages().previewBytes() / environment.shards().size();
+        long previewBytes = quorumSettings.bytes(HeapShare.PREVIEWS);
         this.previews =
                 new PreviewCoordinator(loop, clock, quorumSettings, quorum.limits(), pages, reader, previewBytes);
         this.isSweepingEnabled = testHooks.isSweepingEnabled();

@@ -3,6 +3,7 @@ package io.murmur.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Disk;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.handoff.HintEnvironment;
@@ -98,7 +99,7 @@ class ShardHintsTest {
                         (reason, cause) -> {
                             throw new AssertionError(reason, cause);
                         }),
-                HintSettings.of(0, 1));
+                HintSettings.of(0, 1, HeapShare.AMPLE_HEAP_BYTES));
     }
 
     private ShardHints opening(Disk disk) {

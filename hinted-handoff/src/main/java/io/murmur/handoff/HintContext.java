@@ -2,6 +2,8 @@ package io.murmur.handoff;
 
 import io.murmur.cluster.Backoff;
 import io.murmur.model.Counters;
+import io.murmur.model.NodeId;
+import io.murmur.model.ring.Ring;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -47,5 +49,20 @@ record HintContext(
     void recordDrop(int partition, DropReason reason) {
         drops.increment(reason);
         toRepair.add(partition);
+    }
+
+    /**
+     * Counts a damaged file, and marks all of its target's partitions for repair. The lost keys are unknown, and the file
+     * may date from a different shard count.
+     */
+    void recordDamagedFile(NodeId target) {
+        counters.increment(HintCounter.DAMAGED_FILES);
+        Ring ring = environment.ring().current();
+        boolean isMember = ring.member(target) != null;
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            if (!isMember || ring.isOwner(target, partition, ring.replicas())) {
+                toRepair.add(partition);
+            }
+        }
     }
 }

@@ -6,7 +6,9 @@ import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +26,16 @@ final class HintLog {
     private static final Logger LOG = LoggerFactory.getLogger(HintLog.class);
 
     private final HintContext context;
+    private final NodeId target;
     private final HintQueue queue;
     private final HintSegmentWriter writer;
     private final Map<String, HintSegment> segments = new LinkedHashMap<>();
+    private final Deque<Unindexed> unindexed = new ArrayDeque<>();
     private List<Append> waiting = new ArrayList<>();
     private List<String> toDelete = new ArrayList<>();
     private boolean isStarted;
     private boolean isWriting;
+    private boolean isIndexing;
     private @Nullable Runnable onClosed;
     private long bytes;
 
@@ -42,8 +47,17 @@ final class HintLog {
         }
     }
 
+    /**
+     * The last hints of a file found at startup, which did not fit in the index. The node may have had more memory when
+     * it stored them. They hold one reference to the segment.
+     *
+     * @param from the byte offset of the first of these hints
+     */
+    private record Unindexed(HintSegment segment, int from, int count, long durableBytes) {}
+
     HintLog(HintContext context, NodeId target) {
         this.context = context;
+        this.target = target;
         this.queue = new HintQueue(context.usage(), context.counters(), this::deleteIfUnused, this::markForRepair);
         this.writer =
                 new HintSegmentWriter(context.environment(), context.settings(), target, context.lastFileNumber());
@@ -51,6 +65,11 @@ final class HintLog {
 
     HintQueue queue() {
         return queue;
+    }
+
+    /** Returns the number of hints to deliver, including those that are not in the queue yet. */
+    int size() {
+        return queue.size() + unindexed.stream().mapToInt(Unindexed::count).sum();
     }
 
     /** Returns the total size of the files, including pending writes. */
@@ -67,7 +86,20 @@ final class HintLog {
         HintSegment segment = new HintSegment(name);
         segments.put(name, segment);
         grow(segment, size);
-        for (HintFormat.ParsedRecord recovered : hints) {
+        index(segment, hints, durableBytes);
+    }
+
+    /** Queues hints until the index is full. One batch always fits, so that no target blocks the delivery to another. */
+    private void index(HintSegment segment, List<HintFormat.ParsedRecord> hints, long durableBytes) {
+        HintSettings settings = context.settings();
+        for (int i = 0; i < hints.size(); i++) {
+            HintFormat.ParsedRecord recovered = hints.get(i);
+            if (context.usage().isIndexFull(settings.bounds())
+                    && queue.bytes() >= settings.delivery().maxBatchBytes()) {
+                segment.retain();
+                unindexed.add(new Unindexed(segment, recovered.from(), hints.size() - i, durableBytes));
+                return;
+            }
             HintFormat.Payload payload = recovered.payload();
             if (payload != null) {
                 boolean isDurable = recovered.end() <= durableBytes;
@@ -83,6 +115,32 @@ final class HintLog {
                         payload.cell().hashCode()));
             }
         }
+    }
+
+    /** Reads further hints that did not fit in the index at startup, once the queue is nearly empty. */
+    void refillQueue() {
+        Unindexed next = unindexed.peek();
+        if (next == null
+                || isIndexing
+                || queue.bytes() >= context.settings().delivery().maxBatchBytes()) {
+            return;
+        }
+        isIndexing = true;
+        HintSegment segment = next.segment();
+        context.environment().blocking().execute(() -> {
+            List<HintFormat.ParsedRecord> hints =
+                    HintReplay.reread(context.environment().disk(), segment.name(), next.from());
+            context.environment().shard().execute(() -> {
+                isIndexing = false;
+                unindexed.remove();
+                if (hints.size() < next.count()) {
+                    context.recordDamagedFile(target);
+                }
+                index(segment, hints, next.durableBytes());
+                segment.release();
+                deleteIfUnused(segment);
+            });
+        });
     }
 
     /** Ends the replay phase and starts deleting unneeded files. */

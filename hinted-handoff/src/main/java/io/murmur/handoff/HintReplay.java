@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,7 +81,7 @@ final class HintReplay {
     private void file(HintFormat.Name name) throws IOException {
         byte[] bytes;
         try {
-            bytes = readAll(name.text());
+            bytes = readAll(environment.disk(), name.text());
         } catch (IOException e) {
             damaged(name, "cannot be read: " + e.getMessage());
             // A file that only failed to open, as with wrong permissions, may hold the only copy of a write.
@@ -217,8 +218,20 @@ final class HintReplay {
         }
     }
 
-    private byte[] readAll(String name) throws IOException {
-        try (Disk.Source source = environment.disk().open(name)) {
+    /** Returns the readable hints of a replayed file, starting at a byte offset. Performs blocking I/O. */
+    static List<HintFormat.ParsedRecord> reread(Disk disk, String name, int from) {
+        try {
+            return content(readAll(disk, name), Objects.requireNonNull(HintFormat.Name.parse(name))).hints().stream()
+                    .filter(hint -> hint.from() >= from)
+                    .toList();
+        } catch (IOException e) {
+            LOG.error("hint file {} cannot be read: {}", name, e.toString());
+            return List.of();
+        }
+    }
+
+    private static byte[] readAll(Disk disk, String name) throws IOException {
+        try (Disk.Source source = disk.open(name)) {
             ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
             source.read(0, bytes);
             return bytes.array();

@@ -1,5 +1,6 @@
 package io.murmur.handoff;
 
+import io.murmur.cluster.HeapShare;
 import java.time.Duration;
 
 /**
@@ -53,8 +54,8 @@ public record HintSettings(
                 delivery);
     }
 
-    /** Returns the defaults, with the per-node limits divided among the shards. */
-    public static HintSettings of(int shard, int shards) {
+    /** Returns the defaults for a node's heap, with the per-node limits divided among the shards. */
+    public static HintSettings of(int shard, int shards, long heapBytes) {
         return new HintSettings(
                 shard,
                 shards,
@@ -63,7 +64,12 @@ public record HintSettings(
                 Math.max(1, 1_000 / shards),
                 Math.max(1, (1L << 20) / shards),
                 new HintLimits(
-                        (1L << 30) / shards, (4L << 30) / shards, (256L << 20) / shards, (32L << 20) / shards, 0.10),
+                        (1L << 30) / shards,
+                        (4L << 30) / shards,
+                        HeapShare.HINT_INDEX.of(heapBytes) / shards,
+                        // A waiting hint is in memory both as a cell and encoded.
+                        HeapShare.HINT_WRITES.of(heapBytes) / 2 / shards,
+                        0.10),
                 new HintDeliverySettings(
                         Math.max(1, (1L << 20) / shards),
                         Math.max(1, (64L << 10) / shards),

@@ -7,7 +7,6 @@ import io.murmur.model.Counters;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.Ring;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -71,14 +70,13 @@ public final class HintShard implements Hints {
 
             @Override
             public void damaged(NodeId target) {
-                context.counters().increment(HintCounter.DAMAGED_FILES);
-                markAllForRepair(target);
+                context.recordDamagedFile(target);
             }
         };
         new HintReplay(context.environment(), context.settings(), sink).replay();
         if (!targets.isEmpty()) {
             long held = targets.values().stream()
-                    .mapToLong(hints -> hints.log().queue().size())
+                    .mapToLong(hints -> hints.log().size())
                     .sum();
             LOG.info(
                     "{}: shard {} holds {} hints for {} nodes",
@@ -86,20 +84,6 @@ public final class HintShard implements Hints {
                     context.settings().shard(),
                     held,
                     targets.size());
-        }
-    }
-
-    /**
-     * Marks all of the target's partitions for repair. The lost keys are unknown, and the file may date from a
-     * different shard count.
-     */
-    private void markAllForRepair(NodeId target) {
-        Ring ring = context.environment().ring().current();
-        boolean isMember = ring.member(target) != null;
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            if (!isMember || ring.isOwner(target, partition, ring.replicas())) {
-                context.toRepair().add(partition);
-            }
         }
     }
 
@@ -220,7 +204,7 @@ public final class HintShard implements Hints {
     public HintStatistics statistics() {
         Counters<HintCounter> counters = context.counters().copy();
         for (TargetHints hints : targets.values()) {
-            counters.add(HintCounter.QUEUED, hints.log().queue().size());
+            counters.add(HintCounter.QUEUED, hints.log().size());
             counters.add(HintCounter.QUEUED_BYTES, hints.log().queue().bytes());
         }
         counters.add(HintCounter.DISK_BYTES, context.usage().diskBytes());

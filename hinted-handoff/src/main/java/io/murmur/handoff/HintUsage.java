@@ -32,9 +32,11 @@ final class HintUsage {
         if (targetBytes + hintBytes > bounds.bytesPerTarget()) {
             return DropReason.TARGET_IS_FULL;
         }
-        return diskBytes + hintBytes > bounds.totalBytes() || indexBytes >= bounds.indexBytes()
-                ? DropReason.ALL_IS_FULL
-                : null;
+        return diskBytes + hintBytes > bounds.totalBytes() || isIndexFull(bounds) ? DropReason.ALL_IS_FULL : null;
+    }
+
+    boolean isIndexFull(HintLimits bounds) {
+        return indexBytes >= bounds.indexBytes();
     }
 
     /** Accounts for a hint that waits to be written. */

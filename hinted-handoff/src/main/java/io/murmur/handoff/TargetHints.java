@@ -151,6 +151,7 @@ final class TargetHints {
     void tick() {
         updateLiveness();
         dropExpired();
+        log.refillQueue();
         log.deleteFilesIfEmpty();
         delivery.startIfNeeded();
     }
@@ -206,7 +207,7 @@ final class TargetHints {
         return new HintedNode(
                 target,
                 downSinceNanos == null,
-                queue.size(),
+                log.size(),
                 queue.bytes(),
                 queue.inFlight(),
                 first == null ? null : first.version().wallMillis(),

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -703,6 +704,29 @@ class HintShardTest {
 
         assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isLessThan(30);
         assertThat(cluster.shard().statistics().dropped(DropReason.ALL_IS_FULL)).isGreaterThan(50);
+    }
+
+    @Test
+    void deliversAllHintsAfterRestartWithSmallerIndex() {
+        cluster.takeDown(Rings.D);
+        Map<Key, Cell> stored = new HashMap<>();
+        for (int i = 0; i < 300; i++) {
+            Cell cell = cluster.newCell();
+            stored.put(Rings.key(i), cell);
+            cluster.storeAndWait(Rings.D, Rings.key(i), cell);
+        }
+        long allBytes = cluster.shard().statistics().get(HintCounter.QUEUED_BYTES);
+
+        cluster.settings = with(7, 8, new HintLimits(1 << 20, 1 << 20, 10_000, 1 << 20, 0.1));
+        restart();
+        cluster.world.run(Duration.ofSeconds(30));
+
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isEqualTo(300);
+        assertThat(cluster.shard().statistics().get(HintCounter.QUEUED_BYTES)).isLessThan(allBytes / 5);
+        cluster.world.start(Rings.D);
+        cluster.await(() -> cluster.files().isEmpty());
+        assertThat(cluster.cellsOn(Rings.D)).isEqualTo(stored);
+        assertThat(cluster.repairRequests).isEmpty();
     }
 
     /** The target is probably overloaded, and redelivering large cells would make that worse. */

@@ -3,6 +3,7 @@ package io.murmur.handoff;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.Backoff;
+import io.murmur.cluster.HeapShare;
 import io.murmur.model.Version;
 import java.time.Duration;
 import java.util.Random;
@@ -92,8 +93,8 @@ class RatesTest {
 
     @Test
     void defaultLimitsAreDividedAmongShards() {
-        HintSettings one = HintSettings.of(0, 1);
-        HintSettings quarter = HintSettings.of(3, 4);
+        HintSettings one = HintSettings.of(0, 1, HeapShare.AMPLE_HEAP_BYTES);
+        HintSettings quarter = HintSettings.of(3, 4, HeapShare.AMPLE_HEAP_BYTES);
 
         assertThat(one.bounds().bytesPerTarget()).isEqualTo(1L << 30);
         assertThat(quarter.bounds().bytesPerTarget()).isEqualTo(1L << 28);

@@ -1,6 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.antientropy.SyncSettings;
+import io.murmur.cluster.HeapShare;
 import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.engine.Cleanup;
@@ -14,7 +15,6 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.node.config.NodeConfiguration;
-import io.murmur.node.memory.HeapShares;
 import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.storage.StoreSettings;
@@ -60,20 +60,22 @@ final class EngineConfiguration {
                 configuration.region(),
                 configuration.zone(),
                 configuration.weight());
+        long heapBytes = configuration.memory().heapBytes();
         return new EngineSettings(
                 member,
                 parts.membership(member, generation),
                 parts.store(),
                 parts::quorum,
-                index -> HintSettings.of(index, configuration.shards()).withWindow(configuration.hintWindow()),
+                index -> HintSettings.of(index, configuration.shards(), heapBytes)
+                        .withWindow(configuration.hintWindow()),
                 parts::sync,
                 configuration.hints(),
                 INSPECTION_TIMEOUT,
                 MIN_KEYS_PER_REPORT,
                 Collections.max(List.of(Cleanup.MIN_DELAY, configuration.readTimeout(), configuration.writeTimeout())),
                 PageSettings.of(
-                        Boolean.getBoolean(TINY_PAGES_PROPERTY) ? TreeShape.TINY : TreeShape.DEFAULT,
-                        HeapShares.ofThisJvm(configuration.shards()).pageCacheBytes()));
+                        Boolean.getBoolean(TINY_PAGES_PROPERTY) ? TreeShape.TINY : TreeShape.DEFAULT, heapBytes),
+                heapBytes);
     }
 
     /** Returns the shard that a slot belongs to. */
@@ -103,14 +105,15 @@ final class EngineConfiguration {
         return new StoreSettings(
                 configuration.shards(),
                 defaults.shardOfSlot(),
-                configuration.memtableBytes(),
-                configuration.rowCacheBytes(),
+                configuration.memory().memtableBytes(),
+                configuration.memory().rowCacheBytes(),
                 configuration.logSegmentBytes(),
                 defaults.maxLogSegments(),
                 configuration.syncInterval(),
+                // One batch fills while another is logged.
                 Math.min(
                         defaults.maxPendingBytes(),
-                        HeapShares.ofThisJvm(configuration.shards()).logBytes()),
+                        configuration.memory().bytes(HeapShare.COMMIT_LOG) / 2 / configuration.shards()),
                 configuration.freeDiskFloor());
     }
 
@@ -129,7 +132,8 @@ final class EngineConfiguration {
                 configuration.purgeAfter(),
                 slowLog::thresholdNanos,
                 index,
-                configuration.shards());
+                configuration.shards(),
+                configuration.memory().heapBytes());
     }
 
     private SyncSettings sync(int index) {

@@ -1,6 +1,7 @@
 package io.murmur.node;
 
 import io.murmur.cluster.Fatal;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Engine;
@@ -34,7 +35,6 @@ import io.murmur.node.http.dashboard.DashboardFiles;
 import io.murmur.node.http.endpoints.NodeEndpoints;
 import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.http.endpoints.SlowRequestsQuery;
-import io.murmur.node.memory.HeapShares;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
 import io.murmur.node.net.Server;
@@ -207,7 +207,7 @@ public final class Node implements NodeView, AutoCloseable {
                     shardLinks::connectTo,
                     ring -> rejoin.onRingAdopted(self(), ring));
             ByteBudget requestBytes = new ByteBudget(
-                    HeapShares.ofThisJvm(configuration.shards()).requestBytes(),
+                    configuration.memory().bytes(HeapShare.LARGE_REQUESTS),
                     () -> engine().store().isBehind());
             DescriptorShares descriptors = descriptorShares();
             this.server = new Server(
@@ -253,10 +253,7 @@ public final class Node implements NodeView, AutoCloseable {
                             Server.bind(bootstrap, configuration.httpHost(), configuration.httpPort(), "http.port"));
             teardown.add(http::close);
             this.pubSub = new PubSubAdapter(
-                    self,
-                    engine,
-                    shardLinks,
-                    HeapShares.ofThisJvm(configuration.shards()).pubSubBytes());
+                    self, engine, shardLinks, configuration.memory().bytes(HeapShare.PUB_SUB));
             Channels channels = new Channels(pubSub::broadcast);
             pubSub.listen(channels);
             pubSub.start(shardLoops.getFirst());
@@ -395,7 +392,7 @@ public final class Node implements NodeView, AutoCloseable {
 
     private ClientBuffers clientBuffers() {
         return new ClientBuffers(
-                HeapShares.ofThisJvm(configuration.shards()).clientBufferBytes(),
+                configuration.memory().bytes(HeapShare.CLIENT_BUFFERS),
                 clock::monotonicNanos,
                 new RejectionLog(LOG, clock::monotonicNanos)::log);
     }

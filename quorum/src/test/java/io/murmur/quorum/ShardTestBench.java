@@ -672,7 +672,8 @@ public class ShardTestBench {
                 settings.minPurgeAge(),
                 slowThresholdNanos,
                 settings.shard(),
-                settings.shards());
+                settings.shards(),
+                settings.heapBytes());
     }
 
     public static QuorumSettings withBounds(
@@ -690,7 +691,8 @@ public class ShardTestBench {
                 settings.minPurgeAge(),
                 settings.slowThresholdNanos(),
                 settings.shard(),
-                settings.shards());
+                settings.shards(),
+                settings.heapBytes());
     }
 
     public static byte[] bytes(String text) {

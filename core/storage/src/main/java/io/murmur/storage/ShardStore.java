@@ -54,9 +54,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardStore implements Storage {
 
-    /** Writes are rejected while this many memtables are waiting to be flushed. */
-    private static final int MAX_FROZEN_MEMTABLES = 6;
-
     /** Cells of at least this size are rejected first under backpressure, which leaves capacity for small ones. */
     private static final int LARGE_CELL_BYTES = WireWriter.LARGE_VALUE_BYTES;
 
@@ -328,7 +325,7 @@ final class ShardStore implements Storage {
             reject(callback, StorageFault.OVERLOADED, log.backlog());
             return false;
         }
-        if (memtables.frozen() >= (isLarge ? MAX_FROZEN_FOR_LARGE_CELLS : MAX_FROZEN_MEMTABLES)) {
+        if (memtables.frozen() >= (isLarge ? MAX_FROZEN_FOR_LARGE_CELLS : StoreSettings.MAX_FROZEN_MEMTABLES)) {
             flush.startIfNeeded(this::onFlushed);
             reject(callback, StorageFault.OVERLOADED, memtables.frozen() + " memtables are waiting to be flushed");
             return false;

@@ -30,6 +30,9 @@ public record StoreSettings(
         double freeDiskFloor,
         Duration purgeInterval) {
 
+    /** A shard rejects writes while this many memtables are waiting to be flushed. */
+    public static final int MAX_FROZEN_MEMTABLES = 6;
+
     private static final Duration PURGE_INTERVAL = Duration.ofMinutes(10);
 
     private static final long MIN_LOG_BYTES = 24 << 20;

@@ -258,7 +258,7 @@ public final class ClientBuffers {
         }
 
         private void evict() {
-            String advice = "make the client read faster, or raise -Xmx";
+            String advice = "make the client read faster, or raise the node's memory";
             disconnect("a slow client", "the buffers of all clients exceed " + maxBytes + " bytes; " + advice);
         }
 

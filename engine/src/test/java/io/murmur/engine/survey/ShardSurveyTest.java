@@ -3,6 +3,7 @@ package io.murmur.engine.survey;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Timers;
@@ -66,7 +67,7 @@ class ShardSurveyTest {
             shard,
             shard,
             shard,
-            new PageStore(PageSettings.of(TreeShape.DEFAULT, 1 << 20), unusedCluster(), shard, SELF),
+            new PageStore(PageSettings.of(TreeShape.DEFAULT, HeapShare.AMPLE_HEAP_BYTES), unusedCluster(), shard, SELF),
             Caches.of(Map.of(
                     CACHE,
                     new CacheSettings(CACHE, 1, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null))),

@@ -104,7 +104,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("shards", "1");
         flags.put("partitions", "16");
         flags.put("storage.free-disk-floor", "0");
-        flags.put("storage.row-cache-bytes", "16MiB");
+        flags.put("memory", "1GiB");
         flags.putAll(settings);
         return flags;
     }

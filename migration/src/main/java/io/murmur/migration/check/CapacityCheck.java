@@ -40,7 +40,7 @@ final class CapacityCheck {
                 + (node.heapBytes() < 0 ? "" : " (it has " + ByteSizes.format(node.heapBytes()) + ")") + ", and "
                 + ByteSizes.format(data) + " of page cache if no read is to wait for the disk";
         if (node.heapBytes() >= 0 && filters > node.heapBytes() / 4) {
-            report.warning(memory + "; raise its -Xmx");
+            report.warning(memory + "; raise its setting 'memory'");
         } else {
             report.ok(memory);
         }

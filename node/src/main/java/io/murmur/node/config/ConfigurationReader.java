@@ -13,7 +13,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.ring.CacheSteps;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.memory.HeapShares;
+import io.murmur.node.memory.MemoryPlan;
 import io.murmur.redis.RespSettings;
 import io.murmur.security.SecuritySettings;
 import java.io.IOException;
@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -73,6 +74,17 @@ public final class ConfigurationReader {
      */
     public static NodeConfiguration read(
             @Nullable Path file, Map<String, String> environment, Map<String, String> flags) {
+        return load(file, environment, flags).validate();
+    }
+
+    /** Like {@link #read}, but returns only the setting {@code memory} in bytes, or nothing if it is not set. */
+    public static OptionalLong readMemory(
+            @Nullable Path file, Map<String, String> environment, Map<String, String> flags) {
+        return load(file, environment, flags).memoryBytes();
+    }
+
+    private static ConfigurationReader load(
+            @Nullable Path file, Map<String, String> environment, Map<String, String> flags) {
         ConfigurationReader reader = new ConfigurationReader();
         if (file != null) {
             reader.readFile(file);
@@ -80,7 +92,7 @@ public final class ConfigurationReader {
         reader.readEnvironment(ServiceLinks.removeFrom(environment));
         flags.forEach((key, value) -> reader.set(key, value, "the command line"));
         reader.rejectUnknown();
-        return reader.validate();
+        return reader;
     }
 
     private void rejectUnknown() {
@@ -231,14 +243,9 @@ public final class ConfigurationReader {
                         .toList());
         int initialNodes = number(Setting.INITIAL_NODES, 0, 1000);
         int replicas = number(Setting.REPLICAS, 1, Ring.MAX_CONFIGURED_REPLICAS);
-        int configuredShards = number(Setting.SHARDS, 0, 256);
-        // One core is left for the commit log, compaction and garbage collection.
-        int shards = configuredShards == 0
-                ? Math.clamp(Runtime.getRuntime().availableProcessors() - 1, 1, 256)
-                : configuredShards;
-        HeapShares shares = HeapShares.ofThisJvm(shards);
+        MemoryPlan memory = memoryPlan();
         Map<String, CacheSettings> caches = get(Setting.CACHES, text -> caches(text, replicas));
-        RespSettings resp = resp(caches);
+        RespSettings resp = resp(caches, memory);
         return new NodeConfiguration(
                 identifier(Setting.CLUSTER),
                 identifier(Setting.NAME),
@@ -269,7 +276,6 @@ public final class ConfigurationReader {
                 get(Setting.PARTITIONS, ConfigurationReader::partitions),
                 replicas,
                 fixedSettings(resp),
-                shards,
                 caches,
                 maxBytes(),
                 new Limits(
@@ -286,8 +292,7 @@ public final class ConfigurationReader {
                 duration(Setting.REPAIR_INTERVAL),
                 get(Setting.HINTS, Setting::parseBoolean),
                 hintWindow(),
-                heapCappedSize(Setting.MEMTABLE_BYTES, 64 << 10, 16L << 30, shares.memtableBytes()),
-                rowCacheBytes(shares),
+                memory,
                 bytes(Setting.LOG_SEGMENT_BYTES, 64 << 10, 1 << 30),
                 duration(Setting.SYNC_INTERVAL),
                 get(Setting.FREE_DISK_FLOOR, text -> Setting.fraction(text, 0.9)),
@@ -322,7 +327,7 @@ public final class ConfigurationReader {
                 Setting.RESP_CACHE_BY_PREFIX.key(), Boolean.toString(resp.routesByPrefix()));
     }
 
-    private RespSettings resp(Map<String, CacheSettings> caches) {
+    private RespSettings resp(Map<String, CacheSettings> caches, MemoryPlan memory) {
         CacheSettings cache = get(Setting.RESP_CACHE, name -> {
             CacheSettings named = caches.get(name.strip());
             if (named == null) {
@@ -349,7 +354,8 @@ public final class ConfigurationReader {
                         throw new IllegalArgumentException("it must be SERIAL or LOCAL_SERIAL");
                     }
                     return level;
-                }));
+                }),
+                memory.heapBytes());
     }
 
     private OptionalInt clusterModePort(int respPort) {
@@ -483,21 +489,37 @@ public final class ConfigurationReader {
         });
     }
 
-    /**
-     * Reads a size. If it equals the default, even when set explicitly, it is capped at {@code share} bytes to fit the
-     * heap.
-     */
-    private long heapCappedSize(Setting setting, long min, long max, long share) {
-        long bytes = size(setting, min, max);
-        return !raw(setting).equals(setting.defaultValue()) ? bytes : Math.max(min, Math.min(bytes, share));
+    private OptionalLong optionalSize(Setting setting, long min, long max) {
+        return raw(setting).isBlank() ? OptionalLong.empty() : OptionalLong.of(size(setting, min, max));
     }
 
-    private long rowCacheBytes(HeapShares shares) {
-        long bytes = heapCappedSize(Setting.ROW_CACHE_BYTES, 0, 1L << 40, shares.rowCacheBytes());
+    private OptionalLong memoryBytes() {
+        return optionalSize(Setting.MEMORY, MemoryPlan.MIN_MEMORY_BYTES, 1L << 50);
+    }
+
+    /** Divides this JVM's heap, which the launcher has sized. In a larger JVM, {@code memory} selects a part of it. */
+    private MemoryPlan memoryPlan() {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        OptionalLong memoryBytes = memoryBytes();
+        if (memoryBytes.isPresent()) {
+            heapBytes = Math.min(heapBytes, MemoryPlan.heapBytesFor(memoryBytes.getAsLong()));
+        }
+        int shards = number(Setting.SHARDS, 0, 256);
+        if (shards == 0) {
+            shards = MemoryPlan.defaultShards(heapBytes, Runtime.getRuntime().availableProcessors());
+        }
+        long memtableBytes = optionalSize(Setting.MEMTABLE_BYTES, 64 << 10, 16L << 30)
+                .orElse(MemoryPlan.of(heapBytes, shards).memtableBytes());
+        long available = MemoryPlan.of(heapBytes, shards, memtableBytes).rowCacheBytes();
+        return new MemoryPlan(heapBytes, shards, memtableBytes, rowCacheBytes(available));
+    }
+
+    private long rowCacheBytes(long available) {
         return get(Setting.ROW_CACHE_BYTES, text -> {
-            if (bytes > shares.maxRowCacheBytes()) {
-                throw new IllegalArgumentException("this JVM's heap size allows at most " + shares.maxRowCacheBytes()
-                        + " bytes; raise -Xmx in MURMUR_JAVA_OPTIONS");
+            long bytes = text.isBlank() ? available : Setting.bytes(text);
+            if (bytes > available) {
+                throw new IllegalArgumentException("it must be from 0 to " + available
+                        + " bytes to fit in the node's memory; remove this setting, or raise 'memory'");
             }
             return bytes;
         });

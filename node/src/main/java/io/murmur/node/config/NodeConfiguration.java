@@ -3,6 +3,7 @@ package io.murmur.node.config;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
+import io.murmur.node.memory.MemoryPlan;
 import io.murmur.redis.RespSettings;
 import io.murmur.security.SecuritySettings;
 import java.net.InetSocketAddress;
@@ -49,7 +50,6 @@ public record NodeConfiguration(
         int partitions,
         int replicas,
         Map<String, String> fixedSettings,
-        int shards,
         Map<String, CacheSettings> caches,
         long maxBytes,
         Limits limits,
@@ -64,8 +64,7 @@ public record NodeConfiguration(
         Duration repairInterval,
         boolean hints,
         Duration hintWindow,
-        long memtableBytes,
-        long rowCacheBytes,
+        MemoryPlan memory,
         int logSegmentBytes,
         Duration syncInterval,
         double freeDiskFloor,
@@ -114,5 +113,10 @@ public record NodeConfiguration(
         return seeds.stream()
                 .filter(seed -> !seed.equals(address()) && !seed.equals(host + ":" + port))
                 .toList();
+    }
+
+    /** Returns the number of event loops. */
+    public int shards() {
+        return memory.shards();
     }
 }

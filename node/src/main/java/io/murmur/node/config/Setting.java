@@ -115,10 +115,17 @@ public enum Setting {
                     + " changed, and not to an automatic restart"),
     PARTITIONS("partitions", "1024", "number of partitions in the ring, a power of two up to 16384"),
     REPLICAS("replicas", "3", "number of replicas of each partition in each region of a new cluster, 1 to 16"),
+    MEMORY(
+            "memory",
+            "",
+            "memory of the node process, at least 512MiB, from which the heap, the row cache and all"
+                    + " buffers are sized; empty means the container's limit, or a quarter of the machine's memory"
+                    + " if there is none"),
     SHARDS(
             "shards",
             "0",
-            "number of event loops, each of which owns part of the data; 0 means the number of cores minus one"),
+            "number of event loops, each of which owns part of the data; 0 means the number of cores"
+                    + " minus one, but at most one for each 256MiB of heap"),
     CACHES(
             "caches",
             "default",
@@ -200,13 +207,14 @@ public enum Setting {
             "how long hints are stored for an unreachable replica; also the minimum lifetime of tombstones"),
     MEMTABLE_BYTES(
             "storage.memtable-bytes",
-            "64MiB",
-            "size at which a shard's memtable is flushed to an SSTable; the default is reduced on small heaps"),
+            "",
+            "size at which a shard's memtable is flushed to an SSTable; empty derives it from 'memory',"
+                    + " and a larger size reduces the row cache"),
     ROW_CACHE_BYTES(
             "storage.row-cache-bytes",
-            "256MiB",
-            "memory for recently used values (the row cache), across all shards, mostly off-heap; at most"
-                    + " half the maximum heap size, and the default is capped at one sixth of it"),
+            "",
+            "reduces the memory for recently used values (the row cache), across all shards; empty means"
+                    + " all that 'memory' leaves for it"),
     LOG_SEGMENT_BYTES("storage.log-segment-bytes", "8MiB", "size at which the commit log starts a new segment"),
     SYNC_INTERVAL(
             "storage.sync-interval", "100ms", "how often the commit log is synced for caches with durability=interval"),

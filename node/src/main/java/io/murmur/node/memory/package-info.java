@@ -1,5 +1,5 @@
 /**
- * Heap sizing of the node process (decision 0028). {@link io.murmur.node.memory.HeapShares} divides the heap among the
+ * Memory limits of the node process (decision 0028). {@link io.murmur.node.memory.MemoryPlan} divides the memory among the
  * parts of a node, and {@link io.murmur.node.memory.HeapSizer} keeps the heap from growing far beyond its live data.
  */
 @NullMarked

@@ -7,6 +7,7 @@ import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
+import io.murmur.node.memory.MemoryPlan;
 import io.murmur.redis.RespSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -60,10 +61,22 @@ class ConfigurationReaderTest {
         assertThat(configuration.initialNodes()).isEqualTo(1);
         assertThat(configuration.join()).isTrue();
         assertThat(configuration.shards())
-                .isEqualTo(Math.max(1, Runtime.getRuntime().availableProcessors() - 1));
+                .isEqualTo(MemoryPlan.defaultShards(
+                        Runtime.getRuntime().maxMemory(), Runtime.getRuntime().availableProcessors()));
         assertThat(configuration.caches()).containsOnlyKeys("default");
         assertThat(configuration.readTimeout()).isEqualTo(Duration.ofSeconds(20));
-        assertThat(configuration.memtableBytes()).isEqualTo(64L << 20);
+        assertThat(configuration.memory())
+                .isEqualTo(MemoryPlan.of(Runtime.getRuntime().maxMemory(), configuration.shards()));
+    }
+
+    @Test
+    void memoryLimitsTheHeapAndTheRowCache() {
+        assertThat(ConfigurationReader.read(null, Map.of(), Map.of("memory", "512MiB"))
+                        .memory())
+                .isEqualTo(MemoryPlan.of(MemoryPlan.heapBytesFor(512 << 20), 1));
+        assertThatThrownBy(() -> ConfigurationReader.read(
+                        null, Map.of(), Map.of("memory", "512MiB", "storage.row-cache-bytes", "64MiB")))
+                .hasMessageContaining("remove this setting, or raise 'memory'");
     }
 
     @Test
@@ -90,7 +103,7 @@ class ConfigurationReaderTest {
         NodeConfiguration configuration = yaml("""
                 name: b
                 port: 7102
-                storage.row-cache-bytes: 1GiB
+                storage.row-cache-bytes: 16MiB
                 storage:
                   memtable-bytes: 8MiB
                 zone: zone-b
@@ -109,8 +122,8 @@ class ConfigurationReaderTest {
                   - plain
                 """);
 
-        assertThat(configuration.rowCacheBytes()).isEqualTo(1L << 30);
-        assertThat(configuration.memtableBytes()).isEqualTo(8L << 20);
+        assertThat(configuration.memory().rowCacheBytes()).isEqualTo(16L << 20);
+        assertThat(configuration.memory().memtableBytes()).isEqualTo(8L << 20);
         assertThat(configuration.seeds()).containsExactly("127.0.0.1:7101", "127.0.0.1:7102");
         assertThat(configuration.zone()).isEqualTo("zone-b");
         assertThat(configuration.region()).isEqualTo("region-2");
@@ -197,6 +210,7 @@ class ConfigurationReaderTest {
             hedge-share               | 1.5       | from 0 to 1
             hedge-share               | NaN       | from 0 to 1
             slow-request-threshold    | 366d      | from 0ms to 365d
+            memory                    | 511MiB    | from 536870912 to
             storage.memtable-bytes| 1KiB      | from 65536 to
             storage.row-cache-bytes         | 2000000GiB | from 0 to
             storage.row-cache-bytes         | 999999999999999GiB | from 0 to

@@ -82,7 +82,7 @@ public final class CallContext {
         this.admission = newAdmissionQueue(16, () -> pendingCalls - pendingTransactions);
         // A transaction costs several times as much, and renews its locks for as long as it is in flight.
         this.transactionAdmission = newAdmissionQueue(128, () -> pendingTransactions);
-        this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings.maxPending());
+        this.lateAcknowledgements = new LateAcknowledgements(environment, requests, settings);
     }
 
     /** Creates a queue that leaves most of {@code max-pending} to other clients and to internal requests. */

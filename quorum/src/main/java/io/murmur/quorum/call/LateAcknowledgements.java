@@ -1,11 +1,13 @@
 package io.murmur.quorum.call;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumFailures;
+import io.murmur.quorum.common.QuorumSettings;
 import io.murmur.quorum.plan.FallbackNodes;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.time.Duration;
@@ -19,15 +21,14 @@ import org.jspecify.annotations.Nullable;
  * small object and no timer: writes form a linked list in completion order, and a single timer waits for the deadline
  * of the head. A write can wait past its deadline behind one with a later deadline.
  *
- * <p>The list is bounded by count and by value bytes. Beyond a limit, the oldest write gets its hints early.
+ * <p>The list is bounded by count and by the size of its keys and values. Beyond a limit, the oldest write gets its hints early.
  */
 public final class LateAcknowledgements {
-
-    static final long MAX_BYTES = 32 << 20;
 
     private final QuorumEnvironment environment;
     private final ReplicaRequests requests;
     private final int maxWrites;
+    private final long maxBytes;
 
     private @Nullable LateWrite first;
     private @Nullable LateWrite last;
@@ -35,10 +36,11 @@ public final class LateAcknowledgements {
     private long bytes;
     private boolean isTimerScheduled;
 
-    LateAcknowledgements(QuorumEnvironment environment, ReplicaRequests requests, int maxWrites) {
+    LateAcknowledgements(QuorumEnvironment environment, ReplicaRequests requests, QuorumSettings settings) {
         this.environment = environment;
         this.requests = requests;
-        this.maxWrites = maxWrites;
+        this.maxWrites = settings.maxPending();
+        this.maxBytes = settings.bytes(HeapShare.LATE_WRITES);
     }
 
     /**
@@ -57,7 +59,7 @@ public final class LateAcknowledgements {
             int unacknowledged,
             @Nullable FallbackNodes fallbackNodes) {
         append(new LateWrite(id, trace, plan, cell, unacknowledged, fallbackNodes));
-        while (first != null && first != last && (size > maxWrites || bytes > MAX_BYTES)) {
+        while (first != null && first != last && (size > maxWrites || bytes > maxBytes)) {
             removeAndHint(first);
         }
         scheduleTimer();
@@ -155,7 +157,7 @@ public final class LateAcknowledgements {
         }
 
         private long bytes() {
-            return cell instanceof Cell.Live live ? live.value().length() : 0;
+            return (long) trace.key().bytes().length + cell.weightBytes();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.murmur.quorum.common;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.model.ring.Caches;
@@ -25,6 +26,7 @@ import java.util.function.LongSupplier;
  *     trace; thread-safe
  * @param shard the index of this shard, 0 to 255; request ids carry it in their low 8 bits to route replies
  * @param shards the number of shards of this node; partition p belongs to shard {@code p % shards}
+ * @param heapBytes the node's heap, from which each {@link HeapShare} follows
  */
 public record QuorumSettings(
         Caches caches,
@@ -39,7 +41,8 @@ public record QuorumSettings(
         Duration minPurgeAge,
         LongSupplier slowThresholdNanos,
         int shard,
-        int shards) {
+        int shards,
+        long heapBytes) {
 
     /** Returns the default settings for a fixed set of caches; see {@link #of(Caches, int)}. */
     public static QuorumSettings of(Map<String, CacheSettings> caches, int shard) {
@@ -66,7 +69,8 @@ public record QuorumSettings(
                 minPurgeAge,
                 () -> TimeUnit.MILLISECONDS.toNanos(50),
                 shard,
-                shards);
+                shards,
+                HeapShare.AMPLE_HEAP_BYTES);
     }
 
     /** Returns a copy with the given timeout for both reads and writes. */
@@ -84,11 +88,17 @@ public record QuorumSettings(
                 minPurgeAge,
                 slowThresholdNanos,
                 shard,
-                shards);
+                shards,
+                heapBytes);
     }
 
     /** Returns whether this shard coordinates the requests for a partition. */
     public boolean handlesPartition(int partition) {
         return partition % shards == shard % shards;
+    }
+
+    /** Returns this shard's part of a share, in bytes. */
+    public long bytes(HeapShare share) {
+        return share.of(heapBytes) / shards;
     }
 }

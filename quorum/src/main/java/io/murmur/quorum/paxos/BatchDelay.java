@@ -34,10 +34,11 @@ final class BatchDelay {
         private static final int SKIPPED_DELAYS = 8;
         private static final int MAX_KEYS = 1024;
 
-        private final Map<Key, Integer> delaysToSkip = new LinkedHashMap<>();
+        /** Indexed by hash code, so that long keys take no memory. */
+        private final Map<Integer, Integer> delaysToSkip = new LinkedHashMap<>();
 
         private void add(Key key) {
-            delaysToSkip.put(key, SKIPPED_DELAYS);
+            delaysToSkip.put(key.hashCode(), SKIPPED_DELAYS);
             if (delaysToSkip.size() > MAX_KEYS) {
                 delaysToSkip.remove(delaysToSkip.keySet().iterator().next());
             }
@@ -45,7 +46,7 @@ final class BatchDelay {
 
         /** Counts a delay, and returns whether to skip it. */
         private boolean skipDelay(Key key) {
-            return delaysToSkip.computeIfPresent(key, (same, left) -> left == 0 ? null : left - 1) != null;
+            return delaysToSkip.computeIfPresent(key.hashCode(), (same, left) -> left == 0 ? null : left - 1) != null;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import com.google.common.collect.Iterables;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
@@ -307,7 +308,8 @@ final class CasBatch {
     Proposal propose(
             Function<Version, @Nullable ProposalRecord> ancestors, @Nullable Digest basis, boolean isFollowUp) {
         Cell cell = isChanged ? state : unchangedCell();
-        Version next = (isFollowUp || expectsFollowUp()) && cell.weightBytes() <= PreparedBallot.MAX_BYTES
+        Version next = (isFollowUp || expectsFollowUp())
+                        && cell.weightBytes() <= context.settings().bytes(HeapShare.PREPARED_BALLOTS)
                 ? context.hybridClock().stamp()
                 : null;
         Version replaced = current == null ? Version.ZERO : current.version();

@@ -1,5 +1,6 @@
 package io.murmur.quorum.paxos;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionLock;
@@ -58,7 +59,7 @@ public final class CasCoordinator {
         this.context = context;
 
         this.shared = new CasProposer.Shared(
-                new PreparedBallot.Registry(),
+                new PreparedBallot.Registry(context.settings().bytes(HeapShare.PREPARED_BALLOTS)),
                 new CasFairness(),
                 new BatchDelay.Failures(),
                 batches,

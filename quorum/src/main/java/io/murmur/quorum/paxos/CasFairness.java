@@ -23,7 +23,8 @@ final class CasFairness {
     /** Time for which a key counts as contended after a conflict. It is longer on slow nodes. */
     private static final long CONTENTION_NANOS = 2_000_000_000L;
 
-    private final Map<Key, YieldPeriod> periods = new LinkedHashMap<>();
+    /** Indexed by hash code, so that long keys take no memory. */
+    private final Map<Integer, YieldPeriod> periods = new LinkedHashMap<>();
 
     /**
      * A period in which this proposer yields the key to other proposers.
@@ -41,11 +42,11 @@ final class CasFairness {
      * @param maxYieldNanos the limit of the yield time
      */
     void recordConflict(Key key, long roundNanos, long maxYieldNanos, long now) {
-        YieldPeriod period = periods.remove(key);
+        YieldPeriod period = periods.remove(key.hashCode());
         long before = period == null ? 0 : period.yieldNanos;
-        periods.put(key, new YieldPeriod(Math.min(maxYieldNanos, before + 2 * roundNanos), now, now));
+        periods.put(key.hashCode(), new YieldPeriod(Math.min(maxYieldNanos, before + 2 * roundNanos), now, now));
         if (periods.size() > MAX_KEYS) {
-            Iterator<Key> oldest = periods.keySet().iterator();
+            Iterator<Integer> oldest = periods.keySet().iterator();
             oldest.next();
             oldest.remove();
         }
@@ -53,29 +54,29 @@ final class CasFairness {
 
     /** Starts a yield period after this shard has changed a contended key. */
     void recordSuccess(Key key, boolean hadConflict, long now) {
-        YieldPeriod period = periods.isEmpty() ? null : periods.remove(key);
+        YieldPeriod period = periods.isEmpty() ? null : periods.remove(key.hashCode());
         if (period == null) {
             return;
         }
         long nanos = hadConflict ? period.yieldNanos : period.yieldNanos / 8 * 7;
         if (nanos >= MIN_YIELD_NANOS) {
-            periods.put(key, new YieldPeriod(nanos, now + nanos, period.conflictNanos));
+            periods.put(key.hashCode(), new YieldPeriod(nanos, now + nanos, period.conflictNanos));
         }
     }
 
     /** Returns whether another coordinator has recently preempted this one on the key. */
     boolean isContended(Key key, long now) {
-        YieldPeriod period = periods.isEmpty() ? null : periods.get(key);
+        YieldPeriod period = periods.isEmpty() ? null : periods.get(key.hashCode());
         return period != null && now - period.conflictNanos < CONTENTION_NANOS + 8 * period.yieldNanos;
     }
 
     boolean isTracking(Key key) {
-        return !periods.isEmpty() && periods.containsKey(key);
+        return !periods.isEmpty() && periods.containsKey(key.hashCode());
     }
 
     /** Returns the remaining yield time of a key, or 0. */
     long remainingNanos(Key key, long now) {
-        YieldPeriod period = periods.isEmpty() ? null : periods.get(key);
+        YieldPeriod period = periods.isEmpty() ? null : periods.get(key.hashCode());
         return period == null ? 0 : Math.max(0, period.endsAtNanos - now);
     }
 }

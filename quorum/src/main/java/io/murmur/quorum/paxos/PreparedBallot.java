@@ -25,16 +25,18 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Consistency
     /** Maximum age at which a prepared ballot is still tried. */
     static final long MAX_AGE_MILLIS = 10_000;
 
-    /** Maximum size of one retained cell, and of all retained cells together. */
-    static final int MAX_BYTES = 16 << 20;
-
     /** A bounded cache of prepared ballots by key. Evicts the oldest entry. */
     static final class Registry {
 
         static final int MAX_KEYS = 1 << 10;
 
         private final Map<Key, PreparedBallot> preparedBallots = new LinkedHashMap<>();
+        private final long maxBytes;
         private long bytes;
+
+        Registry(long maxBytes) {
+            this.maxBytes = maxBytes;
+        }
 
         /**
          * Removes and returns a key's entry, or null if it has none for this epoch and level. A ballot is valid for one
@@ -78,15 +80,15 @@ record PreparedBallot(Cell cell, @Nullable Version next, long epoch, Consistency
         void put(Key key, PreparedBallot prepared) {
             remove(key);
             preparedBallots.put(key, prepared);
-            bytes += prepared.cell.weightBytes();
-            while (preparedBallots.size() > MAX_KEYS || bytes > MAX_BYTES) {
+            bytes += key.bytes().length + prepared.cell.weightBytes();
+            while (preparedBallots.size() > MAX_KEYS || bytes > maxBytes) {
                 remove(preparedBallots.keySet().iterator().next());
             }
         }
 
         private @Nullable PreparedBallot remove(Key key) {
             PreparedBallot prepared = preparedBallots.isEmpty() ? null : preparedBallots.remove(key);
-            bytes -= prepared == null ? 0 : prepared.cell.weightBytes();
+            bytes -= prepared == null ? 0 : key.bytes().length + prepared.cell.weightBytes();
             return prepared;
         }
     }

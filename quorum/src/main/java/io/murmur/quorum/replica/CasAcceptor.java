@@ -2,6 +2,7 @@ package io.murmur.quorum.replica;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.PromiseOutcome;
@@ -20,6 +21,7 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.quorum.common.QuorumSettings;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -48,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 public final class CasAcceptor implements PaxosPromises {
 
     static final int MAX_KEYS = 1 << 16;
-    /** Maximum total size of the keys that have a promise. */
-    static final int MAX_BYTES = 1 << 23;
+    /** Approximate heap size of a promise, excluding the bytes of its key. */
+    static final int PROMISE_BYTES = 200;
 
     /** Number of ancestor links sent with a proposal whose parent cell some replicas may not know. */
     public static final int MAX_ANCESTOR_LINKS = 4;
@@ -61,6 +63,7 @@ public final class CasAcceptor implements PaxosPromises {
     private final Storage storage;
     private final IntSupplier clusterVersion;
     private final long initialFloor;
+    private final long maxBytes;
     /** The floor of each slot; null while all slots have the initial floor. */
     private long @Nullable [] floors;
 
@@ -86,9 +89,9 @@ public final class CasAcceptor implements PaxosPromises {
     /** Total size of the keys that have a promise. */
     private long bytes;
 
-    private final ProposalHistory proposalHistory = new ProposalHistory();
+    private final ProposalHistory proposalHistory;
 
-    private final LargeResults largeResults = new LargeResults();
+    private final LargeResults largeResults;
 
     /** The promised ballot of one key. */
     private static final class Promise {
@@ -141,6 +144,7 @@ public final class CasAcceptor implements PaxosPromises {
      * @param greatestPromise the highest ballot timestamp that may have been promised before this node started
      */
     CasAcceptor(
+            QuorumSettings settings,
             HybridClock clock,
             Storage storage,
             IntSupplier clusterVersion,
@@ -152,6 +156,9 @@ public final class CasAcceptor implements PaxosPromises {
         this.clusterVersion = clusterVersion;
         this.initialFloor = greatestPromise;
         this.highestPromise = greatestPromise;
+        this.maxBytes = settings.bytes(HeapShare.PROMISES);
+        this.proposalHistory = new ProposalHistory(settings.bytes(HeapShare.PROPOSAL_HISTORY));
+        this.largeResults = new LargeResults(settings.bytes(HeapShare.LARGE_RESULTS));
     }
 
     /**
@@ -273,7 +280,7 @@ public final class CasAcceptor implements PaxosPromises {
         promises.putLast(key, promise);
         bytes += previous == null ? key.bytes().length : 0;
         updateHighestPromise(promise.ballot.timestamp());
-        while (promises.size() > MAX_KEYS || bytes > MAX_BYTES) {
+        while (promises.size() > MAX_KEYS || bytes + (long) PROMISE_BYTES * promises.size() > maxBytes) {
             Map.Entry<Key, Promise> oldest = promises.entrySet().iterator().next();
             if (isLocked.test(oldest.getKey())) {
                 // A large transaction would otherwise preempt itself.

@@ -18,16 +18,19 @@ import java.util.SequencedMap;
  */
 final class LargeResults {
 
-    /** Maximum heap usage, in bytes. */
-    static final int MAX_BYTES = 8 << 20;
-
     private static final int ENTRY_OVERHEAD_BYTES = 256;
 
     /** Includes the cell, because an operation can have different results in competing proposals. */
     private record ResultId(Key key, Version cell, Version operation) {}
 
     private final SequencedMap<ResultId, AppliedOperation> results = new LinkedHashMap<>();
+    private final long maxBytes;
     private long bytes;
+
+    /** Creates a store of {@code maxBytes}, which only a single result may exceed. */
+    LargeResults(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     /** Stores the large results of a link, and returns the link without them. */
     ProposalRecord extract(Key key, ProposalRecord link) {
@@ -55,7 +58,7 @@ final class LargeResults {
         if (results.putIfAbsent(id, operation) == null) {
             bytes += weightBytes(id, operation);
         }
-        while (bytes > MAX_BYTES) {
+        while (bytes > maxBytes && results.size() > 1) {
             Map.Entry<ResultId, AppliedOperation> oldest = results.pollFirstEntry();
             bytes -= weightBytes(oldest.getKey(), oldest.getValue());
         }

@@ -17,12 +17,11 @@ import java.util.function.Consumer;
 
 /**
  * Holds requests until this node has the newer ring that they were routed by, or until a {@link DecisionPause} ends.
- * Drops a request at its deadline. Bounded by count and by value bytes.
+ * Drops a request at its deadline. Bounded by count and by bytes, which the last request may exceed.
  */
 final class ParkedRequests {
 
     static final int MAX_REQUESTS = 4096;
-    static final long MAX_BYTES = 64 << 20;
 
     /** A parked request, with its sender and reply callback. */
     record Waiting(NodeId from, PeerRequest request, Consumer<PeerReply> reply) {}
@@ -30,12 +29,14 @@ final class ParkedRequests {
     private record ParkedRequest(Waiting waiting, Timer deadline) {}
 
     private final Timers timers;
+    private final long maxBytes;
     private final Counters<QuorumCounter> counters;
     private final Map<Long, ParkedRequest> entries = new LinkedHashMap<>();
     private long lastTicket;
     private long bytes;
 
-    ParkedRequests(Timers timers, Counters<QuorumCounter> counters) {
+    ParkedRequests(Timers timers, Counters<QuorumCounter> counters, long maxBytes) {
+        this.maxBytes = maxBytes;
         this.timers = timers;
         this.counters = counters;
     }
@@ -48,7 +49,7 @@ final class ParkedRequests {
      */
     boolean park(Waiting waiting, long remainingNanos) {
         long size = bytes(waiting.request());
-        if (entries.size() >= MAX_REQUESTS || bytes + size > MAX_BYTES) {
+        if (entries.size() >= MAX_REQUESTS || bytes >= maxBytes) {
             return false;
         }
         counters.increment(QuorumCounter.PARKED_REQUESTS);
@@ -80,6 +81,10 @@ final class ParkedRequests {
     }
 
     private static long bytes(PeerRequest request) {
+        return request.key().bytes().length + payloadBytes(request);
+    }
+
+    private static long payloadBytes(PeerRequest request) {
         return switch (request) {
             case PeerRequest.Write write -> bytes(write.cell());
             case PeerRequest.Hint hint -> bytes(hint.cell());

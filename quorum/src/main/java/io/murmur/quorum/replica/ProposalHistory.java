@@ -29,9 +29,6 @@ final class ProposalHistory {
     /** The capacity for proposals whose operations a client may retry, or that may be in doubt after a conflict. */
     static final int MAX_CAPACITY = 1 << 16;
 
-    /** Maximum estimated heap usage of the recorded operations, in bytes. */
-    static final int MAX_BYTES = 24 << 20;
-
     /** Age beyond which a proposal is unlikely to be in doubt, because its operations have timed out. */
     static final long MAX_DOUBT_MILLIS = 10_000;
 
@@ -60,6 +57,7 @@ final class ProposalHistory {
     private static final long HAS_BASIS = 2;
     private static final long HAS_ONLY_ID = 4;
 
+    private final long maxBytes;
     private long[] records = new long[MIN_CAPACITY * FIELDS];
     private List<List<AppliedOperation>> operations = new ArrayList<>(Collections.nCopies(MIN_CAPACITY, List.of()));
     /**
@@ -78,6 +76,11 @@ final class ProposalHistory {
 
     /** The number of the latest proposal with operation ids. */
     private long lastWithIds = NONE;
+
+    /** Creates a history whose recorded operations take at most about {@code maxBytes} of heap. */
+    ProposalHistory(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     /** Records that coordinators compete for a key, so that some of the retained proposals may be in doubt. */
     void recordConflict() {
@@ -123,7 +126,7 @@ final class ProposalHistory {
         }
         records[index(number) * FIELDS + FLAGS] |= isAccepted ? IS_ACCEPTED : 0;
         recordOperations(number, link.operations());
-        while (bytes > MAX_BYTES) {
+        while (bytes > maxBytes) {
             discardOldest();
         }
     }

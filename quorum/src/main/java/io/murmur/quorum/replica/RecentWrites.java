@@ -5,6 +5,7 @@ import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.cluster.message.CellId;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
+import io.murmur.model.KeyHash;
 import io.murmur.model.Version;
 import io.murmur.protocol.IdempotencyKey;
 import java.time.Duration;
@@ -86,7 +87,12 @@ final class RecentWrites {
     private static final WriteStatus SUPERSEDED = new WriteStatus.Superseded();
     private static final WriteStatus UNKNOWN = new WriteStatus.Unknown();
 
-    private record WriteId(Key key, Version origin) {}
+    /** Identifies a write without retaining its key, which may be long. */
+    private record WriteId(long keyHash, Version origin) {
+        WriteId(Key key, Version origin) {
+            this(KeyHash.of(key), origin);
+        }
+    }
 
     private final Clock clock;
     private final long maxDriftMillis;

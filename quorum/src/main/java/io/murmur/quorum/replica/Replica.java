@@ -2,6 +2,7 @@ package io.murmur.quorum.replica;
 
 import com.google.common.collect.Sets;
 import io.murmur.cluster.AccessCounters;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.RingSource;
@@ -94,11 +95,11 @@ public final class Replica {
         this.storage = environment.storage();
         this.ring = environment.ring();
         this.hints = environment.hints();
-        this.parked = new ParkedRequests(environment.timers(), counters);
+        this.parked = new ParkedRequests(environment.timers(), counters, settings.bytes(HeapShare.PARKED_REQUESTS));
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
         this.acceptor = new CasAcceptor(
-                hybridClock, storage, () -> ring.current().version(), greatestTimestamp, greatestPromise);
+                settings, hybridClock, storage, () -> ring.current().version(), greatestTimestamp, greatestPromise);
         this.locks = new KeyLocks(environment, acceptor, this::serve);
         acceptor.retainPromisesWhile(locks::isLocked);
         this.promiseBound = new PromiseBound(storage, settings.maxClockDrift());

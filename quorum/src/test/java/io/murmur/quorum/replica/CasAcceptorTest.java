@@ -6,6 +6,7 @@ import static io.murmur.quorum.ShardTestBench.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.model.Clock;
 import io.murmur.model.HybridClock;
 import io.murmur.model.InvariantError;
@@ -13,7 +14,9 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.ShardTestBench;
+import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits on promises in memory, and the floor that covers forgotten promises. */
@@ -34,7 +37,12 @@ class CasAcceptorTest {
     private static CasAcceptor acceptor(long greatestPromise) {
         HybridClock clock = new HybridClock(ShardTestBench.SELF, CLOCK, Duration.ofMillis(500));
         return new CasAcceptor(
-                clock, new ShardTestBench.ManualStorage(), () -> ClusterVersion.V6, greatestPromise, greatestPromise);
+                QuorumSettings.of(Map.of(), 0),
+                clock,
+                new ShardTestBench.ManualStorage(),
+                () -> ClusterVersion.V6,
+                greatestPromise,
+                greatestPromise);
     }
 
     @Test
@@ -56,7 +64,7 @@ class CasAcceptorTest {
     void limitsPromisesByKeyBytes() {
         CasAcceptor acceptor = acceptor(0);
         int length = 1 << 15;
-        int limit = CasAcceptor.MAX_BYTES / length;
+        int limit = (int) (HeapShare.PROMISES.of(HeapShare.AMPLE_HEAP_BYTES) / (length + CasAcceptor.PROMISE_BYTES));
         Version first = version(1_000, SECOND);
         acceptor.prepare(KEY, first, 1);
         for (int number = 0; number < limit * 2; number++) {

@@ -23,9 +23,11 @@ class ProposalHistoryTest {
     private static final byte[] RESULT = new byte[1024];
 
     /** More proposals than fit in the memory limit. */
-    private static final int PROPOSALS = 2 * ProposalHistory.MAX_BYTES / RESULT.length;
+    private static final int MAX_BYTES = 24 << 20;
 
-    private final ProposalHistory proposalHistory = new ProposalHistory();
+    private static final int PROPOSALS = 2 * MAX_BYTES / RESULT.length;
+
+    private final ProposalHistory proposalHistory = new ProposalHistory(MAX_BYTES);
 
     @Test
     void keepsOnlyTheNewestProposalsOfManyBusyKeys() {

@@ -6,6 +6,7 @@ import static io.murmur.quorum.ShardTestBench.WALL_MILLIS;
 import static io.murmur.quorum.ShardTestBench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerReply.Refused;
@@ -239,7 +240,7 @@ class ReplicaTest {
     void limitsParkedRequestsByBytes() {
         Cell large = new Cell.Live(
                 ShardTestBench.version(WALL_MILLIS, SECOND), Cell.NEVER, TypedValue.string(new byte[8 << 20]));
-        for (long bytes = 0; bytes + (8 << 20) <= ParkedRequests.MAX_BYTES; bytes += 8 << 20) {
+        for (long bytes = 0; bytes < HeapShare.PARKED_REQUESTS.of(HeapShare.AMPLE_HEAP_BYTES); bytes += 8 << 20) {
             bench.receive(SECOND, new Write(256, 2, bench.inFiveSeconds(), KEY, large));
         }
         assertThat(bench.sent).isEmpty();

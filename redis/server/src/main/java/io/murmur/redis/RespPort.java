@@ -141,7 +141,7 @@ public final class RespPort implements RespServer.Host {
         this.keyspace = new ClusterKeyspace(backend.data(), node, new KeyspaceNotifier(channels::publish));
         Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
         this.keys = new CallKeyspace(keyspace, databases);
-        this.scripts = new ScriptCommands(keys, backend);
+        this.scripts = new ScriptCommands(keys, backend, settings.heapBytes());
         this.commands = createCommands(databases, security, new CommandAudit(auditLog));
         this.statistics = new Statistics(commands, slowLog);
         this.server = new RespServer(
@@ -385,6 +385,11 @@ public final class RespPort implements RespServer.Host {
     @Override
     public long writeTimeoutNanos() {
         return node.profile().writeTimeout().toNanos();
+    }
+
+    @Override
+    public long heapBytes() {
+        return settings.heapBytes();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.murmur.redis;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import java.util.OptionalInt;
@@ -16,6 +17,7 @@ import java.util.OptionalInt;
  * @param routesByPrefix whether a key with the prefix {@code name:} is stored in the cache of that name
  * @param holdsSockets whether a helper process holds the client sockets, to close them cleanly if the node is killed
  * @param serialLevel the default level of atomic commands: SERIAL or LOCAL_SERIAL
+ * @param heapBytes the node's heap, from which each {@link HeapShare} follows
  */
 public record RespSettings(
         int port,
@@ -26,4 +28,5 @@ public record RespSettings(
         int maxConnections,
         boolean routesByPrefix,
         boolean holdsSockets,
-        Consistency serialLevel) {}
+        Consistency serialLevel,
+        long heapBytes) {}

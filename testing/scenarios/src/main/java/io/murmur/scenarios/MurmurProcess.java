@@ -4,6 +4,7 @@ import io.murmur.antientropy.SyncSettings;
 import io.murmur.cache.eviction.CacheUsage;
 import io.murmur.cache.size.KeyCount;
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Hints;
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Loop;
@@ -110,8 +111,8 @@ final class MurmurProcess implements SimulatedProcess {
     private static final Duration CLEANUP_DELAY = Duration.ofSeconds(1);
 
     /** So small and short that pages are fetched, written ahead and swept during a run. */
-    static final PageSettings PAGES =
-            new PageSettings(TreeShape.TINY, 6_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8));
+    static final PageSettings PAGES = new PageSettings(
+            TreeShape.TINY, 6_000, 800, Duration.ofSeconds(2), Duration.ofSeconds(8), HeapShare.AMPLE_HEAP_BYTES);
 
     private final NodeEnvironment environment;
     private final Mutation mutation;
@@ -524,7 +525,8 @@ final class MurmurProcess implements SimulatedProcess {
                 // Include values in the change feed even though few keys change.
                 0,
                 CLEANUP_DELAY,
-                mutation.mutatePageSettings(PAGES));
+                mutation.mutatePageSettings(PAGES),
+                HeapShare.AMPLE_HEAP_BYTES);
     }
 
     private Membership.Settings membership() {
@@ -588,7 +590,7 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private HintSettings hints(int index) {
-        HintSettings defaults = HintSettings.of(index, shards);
+        HintSettings defaults = HintSettings.of(index, shards, HeapShare.AMPLE_HEAP_BYTES);
         return new HintSettings(
                 index,
                 shards,

@@ -240,7 +240,8 @@ final class PageMutants {
                             settings.cacheBytes(),
                             settings.maxInlineBytes(),
                             Duration.ZERO,
-                            settings.uploadLease());
+                            settings.uploadLease(),
+                            settings.heapBytes());
                 }
             });
 

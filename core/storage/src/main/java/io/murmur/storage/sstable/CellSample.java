@@ -19,9 +19,10 @@ public record CellSample(long strideBytes, List<Point> points) {
     /** At least half as many points remain after downsampling, which gives a standard error below 5 %. */
     private static final int MAX_POINTS = 256;
 
-    /** Long keys reduce the number of points, so that the sample stays small. */
-    private static final int MAX_KEY_BYTES = 1 << 20;
+    /** Long keys reduce the number of points, because the samples of all SSTables stay in memory. */
+    private static final int MAX_KEY_BYTES = 128 << 10;
 
+    private static final int MIN_POINTS = 8;
     private static final int MIN_STRIDE_BYTES = 4 << 10;
 
     /** Approximate size of a stored cell without its key and value. */
@@ -87,7 +88,7 @@ public record CellSample(long strideBytes, List<Point> points) {
             totalBytes += point.bytes();
             while (strideBytes * (points.size() + 1) <= totalBytes) {
                 add(point);
-                if (points.size() == MAX_POINTS || keyBytes > MAX_KEY_BYTES) {
+                if (points.size() == MAX_POINTS || (keyBytes > MAX_KEY_BYTES && points.size() >= 2 * MIN_POINTS)) {
                     downsample();
                 }
             }

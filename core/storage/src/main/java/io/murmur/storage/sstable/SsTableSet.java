@@ -218,7 +218,7 @@ public final class SsTableSet {
                     return new TableScanPage(found, true);
                 } else {
                     KeyedCell entry = merged.next();
-                    bytes += entry.cell().weightBytes();
+                    bytes += entry.key().bytes().length + entry.cell().weightBytes();
                     found.add(entry);
                 }
             }

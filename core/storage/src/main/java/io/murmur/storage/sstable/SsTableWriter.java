@@ -92,7 +92,7 @@ public final class SsTableWriter {
         try {
             LargeCells.write(row, entry.cell(), image.db().getStore());
             sink.put(key, row.toByteArray());
-            image.onWritten(entry.cell().weightBytes());
+            image.onWritten(key.length + entry.cell().weightBytes());
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
         }

@@ -11,6 +11,8 @@ import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CellSampleTest {
 
@@ -34,10 +36,11 @@ class CellSampleTest {
         assertThat(CellSample.read(new WireReader(out.toByteArray()))).isEqualTo(sample);
     }
 
-    @Test
-    void keepsFewerPointsOfLongKeys() {
+    @ParameterizedTest
+    @ValueSource(ints = {8_000, 60_000})
+    void keepsFewerPointsOfLongKeys(int keyBytes) {
         for (int i = 0; i < 100; i++) {
-            add("k".repeat(60_000) + i, 0);
+            add("k".repeat(keyBytes) + i, 0);
         }
 
         assertThat(builder.build().points()).hasSizeBetween(8, 17);

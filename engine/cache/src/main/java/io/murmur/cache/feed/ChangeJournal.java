@@ -28,9 +28,6 @@ final class ChangeJournal implements ChangeTracker.Listener {
     /** Approximate maximum size of the keys and values in one reply. */
     private static final int MAX_REPLY_BYTES = 1 << 20;
 
-    /** Maximum memory for retained keys. A consumer that lags further behind scans the cache instead. */
-    private static final long MAX_RETAINED_BYTES = 64 << 20;
-
     private final String cache;
     private final Clock clock;
     private final ChangeLog<JournalEntry> log;
@@ -51,7 +48,12 @@ final class ChangeJournal implements ChangeTracker.Listener {
     ChangeJournal(String cache, Clock clock, RandomGenerator random) {
         this.cache = cache;
         this.clock = clock;
-        this.log = new ChangeLog<>(random, MAX_RETAINED_BYTES, JournalEntry::key, this::markDelivered);
+        this.log = new ChangeLog<>(random, JournalEntry::key, this::markDelivered);
+    }
+
+    /** Limits the memory for retained keys. A consumer that lags further behind scans the cache instead. */
+    void setMaxBytes(long bytes) {
+        log.setMaxBytes(bytes);
     }
 
     /** Returns the id, and the position after the newest entry. */

@@ -1,5 +1,6 @@
 package io.murmur.cache.feed;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
@@ -28,6 +29,7 @@ public final class ChangeJournals {
 
     private final FeedEnvironment environment;
     private final int minKeysPerReport;
+    private final long heapBytes;
     private final Map<String, Feed> feeds = new HashMap<>();
 
     /**
@@ -35,7 +37,8 @@ public final class ChangeJournals {
      *
      * @param minKeysPerReport minimum number of keys per reporting shard for a reply to include their values
      */
-    public ChangeJournals(FeedEnvironment environment, int minKeysPerReport) {
+    public ChangeJournals(FeedEnvironment environment, int minKeysPerReport, long heapBytes) {
+        this.heapBytes = heapBytes;
         this.environment = environment;
         this.minKeysPerReport = minKeysPerReport;
     }
@@ -72,6 +75,7 @@ public final class ChangeJournals {
                     new ChangeTracker(environment, true),
                     new ChangeJournal(cache, environment.clock(), environment.random()));
             feeds.put(cache, feed);
+            divideMemory();
             feed.tracker.setListener(feed.journal);
             feed.tracker.track(cache, feed.journal::open);
             closeWhenIdle(cache, feed);
@@ -100,10 +104,18 @@ public final class ChangeJournals {
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Math::max));
     }
 
+    private void divideMemory() {
+        for (Feed feed : feeds.values()) {
+            feed.journal.setMaxBytes(HeapShare.CHANGED_KEYS.of(heapBytes) / feeds.size());
+            feed.tracker.setMaxCellBytes(HeapShare.CHANGED_VALUES.of(heapBytes) / feeds.size());
+        }
+    }
+
     private void closeWhenIdle(String cache, Feed feed) {
         environment.timers().after(IDLE_TIMEOUT, () -> {
             if (environment.clock().monotonicNanos() - feed.lastPollNanos >= IDLE_TIMEOUT.toNanos()) {
                 feeds.remove(cache);
+                divideMemory();
                 feed.tracker.stop();
             } else {
                 closeWhenIdle(cache, feed);

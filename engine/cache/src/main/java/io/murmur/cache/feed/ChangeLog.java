@@ -20,7 +20,6 @@ final class ChangeLog<E> {
 
     private static final int ENTRY_BYTES = 200;
 
-    private final long maxBytes;
     private final Function<E, Key> keyOf;
     private final LongConsumer beforeDiscard;
     private final long firstId;
@@ -28,6 +27,7 @@ final class ChangeLog<E> {
     /** The entries before {@link #end}. Discarded entries at the front are removed in batches. */
     private final List<E> entries = new ArrayList<>();
 
+    private long maxBytes = Long.MAX_VALUE;
     private long id;
     private long start;
     private long end;
@@ -36,11 +36,9 @@ final class ChangeLog<E> {
     /**
      * Creates an empty log.
      *
-     * @param maxBytes maximum memory for retained entries
      * @param beforeDiscard receives the next {@link #start}, while the oldest entry is still readable
      */
-    ChangeLog(RandomGenerator random, long maxBytes, Function<E, Key> keyOf, LongConsumer beforeDiscard) {
-        this.maxBytes = maxBytes;
+    ChangeLog(RandomGenerator random, Function<E, Key> keyOf, LongConsumer beforeDiscard) {
         this.keyOf = keyOf;
         this.beforeDiscard = beforeDiscard;
         this.firstId = random.nextLong(1, Long.MAX_VALUE / 2);
@@ -52,6 +50,16 @@ final class ChangeLog<E> {
         entries.add(entry);
         end++;
         retainedBytes += bytesOf(entry);
+        trim();
+    }
+
+    /** Limits the memory for retained entries. */
+    void setMaxBytes(long bytes) {
+        maxBytes = bytes;
+        trim();
+    }
+
+    private void trim() {
         while (end - start > MAX_ENTRIES || retainedBytes > maxBytes) {
             beforeDiscard.accept(start + 1);
             retainedBytes -= bytesOf(get(start++));

@@ -66,9 +66,6 @@ public final class ChangeTracker {
     /** How long the reports of a key are retained. */
     static final Duration REPORT_RETENTION = Duration.ofSeconds(1);
 
-    /** Maximum total size of the cells retained for {@link #read}. */
-    private static final long MAX_CELL_BYTES = 32 << 20;
-
     /** The range tombstones of one cache that have taken effect since the given monotonic time. */
     private record PendingClear(long sinceNanos, Set<Key> rangeTombstones) {}
 
@@ -119,6 +116,7 @@ public final class ChangeTracker {
 
     private long reportsReceived;
     private long cellBytes;
+    private long maxCellBytes;
     private long subscribedNanos;
     private boolean isOpen;
     private boolean isResubscribing;
@@ -136,6 +134,11 @@ public final class ChangeTracker {
         this.subscription =
                 new ReportSubscription(environment, isForChangeFeed ? Purpose.CHANGE_FEED : Purpose.CLIENT_TRACKING);
         this.reads = new ReportedReads(environment, subscription, reports);
+    }
+
+    /** Sets the total size of the cells retained for {@link #read}, which is 0 at first. */
+    void setMaxCellBytes(long bytes) {
+        maxCellBytes = bytes;
     }
 
     public void setListener(Listener newListener) {
@@ -290,7 +293,7 @@ public final class ChangeTracker {
                 restartRetention(change.key(), keyReports, now);
             }
             // Until the subscription is established, a replica's stream may restart unnoticed.
-            boolean retainsCell = isOpen && cellBytes < MAX_CELL_BYTES;
+            boolean retainsCell = isOpen && cellBytes < maxCellBytes;
             cellBytes -= keyReports.cellBytes();
             keyReports.add(from, change.version(), retainsCell ? change.stored() : null, reportsReceived);
             cellBytes += keyReports.cellBytes();

@@ -1,5 +1,6 @@
 package io.murmur.cache.feed;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TrackingMessage.Change;
@@ -58,10 +59,12 @@ public final class InvalidationFeeds {
     private static final int MAX_REPLY_BYTES = 256 << 10;
 
     private final FeedEnvironment environment;
+    private final long maxBytes;
     private final Map<String, Feed> feeds = new HashMap<>();
 
     /** Creates an instance without subscriptions. */
-    public InvalidationFeeds(FeedEnvironment environment) {
+    public InvalidationFeeds(FeedEnvironment environment, long heapBytes) {
+        this.maxBytes = HeapShare.INVALIDATIONS.of(heapBytes);
         this.environment = environment;
     }
 
@@ -75,9 +78,14 @@ public final class InvalidationFeeds {
         if (feed == null) {
             feed = new Feed(request.cache());
             feeds.put(request.cache(), feed);
+            divideMemory();
             feed.tick();
         }
         feed.serve(request, callback);
+    }
+
+    private void divideMemory() {
+        feeds.values().forEach(feed -> feed.log.setMaxBytes(Math.min(MAX_RETAINED_BYTES, maxBytes / feeds.size())));
     }
 
     /** Processes a replica's change report. */
@@ -132,8 +140,7 @@ public final class InvalidationFeeds {
     private final class Feed {
         private final String cache;
         private final long startNanos = environment.clock().monotonicNanos();
-        private final ChangeLog<Change> log =
-                new ChangeLog<>(environment.random(), MAX_RETAINED_BYTES, Change::key, start -> {});
+        private final ChangeLog<Change> log = new ChangeLog<>(environment.random(), Change::key, start -> {});
         private final ReportSubscription subscription = new ReportSubscription(environment, Purpose.NEAR_CACHE);
         private final Set<Waiter> waiters = new LinkedHashSet<>();
         private List<NodeId> silent = List.of();
@@ -150,6 +157,7 @@ public final class InvalidationFeeds {
         void tick() {
             if (environment.clock().monotonicNanos() - lastRequestNanos > IDLE_TIMEOUT.toNanos()) {
                 feeds.remove(cache);
+                divideMemory();
             } else {
                 environment.timers().after(TICK_INTERVAL, this::tick);
                 pollReplicas(TICK_INTERVAL);

@@ -17,8 +17,7 @@ class InvalidationFeedsTest {
     private static final Key KEY = Key.of("cache", "key");
     private static final Version VERSION = Version.before(1);
 
-    private final ChangeLog<Change> log =
-            new ChangeLog<>(new Random(1), InvalidationFeeds.MAX_RETAINED_BYTES, Change::key, start -> {});
+    private final ChangeLog<Change> log = new ChangeLog<>(new Random(1), Change::key, start -> {});
     private final long firstId = log.id();
 
     private Invalidations read(long id, long position) {
@@ -53,6 +52,7 @@ class InvalidationFeedsTest {
 
     @Test
     void slowClientAndUnknownPositionSeeGap() {
+        log.setMaxBytes(InvalidationFeeds.MAX_RETAINED_BYTES);
         Key large = new Key("cache", new byte[1 << 10]);
         for (int i = 0; i < InvalidationFeeds.MAX_RETAINED_BYTES >> 10; i++) {
             log.add(new Change(large, VERSION));

@@ -64,6 +64,7 @@ class ReportedReadsTest {
 
     @BeforeEach
     void track() {
+        tracker.setMaxCellBytes(32 << 20);
         tracker.track("cache", () -> {});
         reply(SELF, SECOND, THIRD);
     }

@@ -41,8 +41,8 @@ final class PageFlusher {
 
     private final Map<Target, StoredRoot> newestRoots = new ConcurrentHashMap<>();
 
-    /** When each key last lost a proposal whose pages were written, on the monotonic clock. */
-    private final Cache<Key, Long> lostProposals =
+    /** When each key last lost a proposal whose pages were written, on the monotonic clock, by its hash code. */
+    private final Cache<Integer, Long> lostProposals =
             CacheBuilder.newBuilder().maximumSize(MAX_LOST_PROPOSALS).build();
 
     private record Target(Key key, CollectionId id, Consistency serial) {}
@@ -84,7 +84,7 @@ final class PageFlusher {
         if (root.inlineBytes() == 0 || !flushes.containsKey(new Target(key, root.id(), serial))) {
             return false;
         }
-        Long lostNanos = lostProposals.getIfPresent(key);
+        Long lostNanos = lostProposals.getIfPresent(key.hashCode());
         if (lostNanos != null && store.clock().monotonicNanos() - lostNanos < PAUSE_AFTER_LOSS.toNanos()) {
             return false;
         }
@@ -97,7 +97,7 @@ final class PageFlusher {
      * numbers, and only a 32-bit checksum distinguishes the two, so this must stay rare.
      */
     void onProposalLost(Key key) {
-        lostProposals.put(key, store.clock().monotonicNanos());
+        lostProposals.put(key.hashCode(), store.clock().monotonicNanos());
     }
 
     /** Writes pages of a collection that has a committed root. The future completes on the key's event loop. */

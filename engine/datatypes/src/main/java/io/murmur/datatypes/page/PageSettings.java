@@ -1,5 +1,6 @@
 package io.murmur.datatypes.page;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.datatypes.tree.TreeShape;
 import io.murmur.model.Limits;
 import java.time.Duration;
@@ -11,35 +12,48 @@ import java.time.Duration;
  * @param maxInlineBytes the size of new pages above which a change stores them before it commits
  * @param grace the minimum time for which an unreachable page remains readable
  * @param uploadLease the maximum time between two steps of an upload
+ * @param heapBytes the node's heap, from which each {@link HeapShare} follows
  */
-public record PageSettings(TreeShape shape, long cacheBytes, int maxInlineBytes, Duration grace, Duration uploadLease) {
-    private static final long MIN_BUDGET_BYTES = 64 << 20;
+public record PageSettings(
+        TreeShape shape, long cacheBytes, int maxInlineBytes, Duration grace, Duration uploadLease, long heapBytes) {
+    private static final long MIN_READ_BYTES = 64 << 20;
 
-    /** Returns the production settings for a page shape and a cache size. */
-    public static PageSettings of(TreeShape shape, long cacheBytes) {
-        return new PageSettings(shape, cacheBytes, 1 << 20, Duration.ofSeconds(30), Duration.ofMinutes(10));
+    /** Returns the production settings for a page shape and a node's heap. */
+    public static PageSettings of(TreeShape shape, long heapBytes) {
+        return new PageSettings(
+                shape,
+                HeapShare.PAGE_CACHE.of(heapBytes),
+                1 << 20,
+                Duration.ofSeconds(30),
+                Duration.ofMinutes(10),
+                heapBytes);
     }
 
     /**
      * Returns how many elements one command may read. Once decoded, small elements need far more heap than their pages.
      */
     long maxElementsRead() {
-        return Math.max(1 << 20, cacheBytes / 64);
+        return maxBytesRead() / 64;
     }
 
-    /** Returns the memory for the pages that all running commands hold. One command may read all of it. */
+    /** Returns the size of the pages that one command may read. */
+    long maxBytesRead() {
+        return Math.max(MIN_READ_BYTES, heapBytes / 16);
+    }
+
+    /** Returns the memory for the pages that all running commands hold. A command that runs alone may exceed it. */
     long budgetBytes() {
-        return Math.max(MIN_BUDGET_BYTES, cacheBytes);
+        return HeapShare.PINNED_PAGES.of(heapBytes);
     }
 
-    /** Returns the memory for the uncommitted changes that a node keeps between the requests of Java transactions. */
-    public long previewBytes() {
-        return budgetBytes() / 2;
+    /** Returns the memory for tracking the collections that may have unreachable pages. */
+    long sweepBytes() {
+        return Math.min(cacheBytes, HeapShare.PAGE_SWEEPS.of(heapBytes));
     }
 
-    /** Returns how many large fetches may be in flight. Their replies need at most about {@link #budgetBytes}. */
+    /** Returns how many large fetches may be in flight.  */
     int maxLargeFetches() {
-        return (int) (budgetBytes() / Limits.VALUE_CEILING_BYTES);
+        return (int) Math.max(1, HeapShare.PAGE_FETCHES.of(heapBytes) / Limits.VALUE_CEILING_BYTES);
     }
 
     /** Returns the limit on inline pages for a change that did not reproduce the pages that it had stored ahead. */

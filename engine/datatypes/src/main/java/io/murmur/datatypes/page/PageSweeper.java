@@ -85,7 +85,7 @@ public final class PageSweeper implements CellObserver {
         this.expired = new ExpiredElements(
                 store, loop, settings.caches(), (key, isHash, elements) -> listener.onExpired(key, isHash, elements));
         this.flatExpiries = new FlatExpiryScan(environment.storage(), expired);
-        this.maxTracked = Math.max(MIN_TRACKED, store.settings().cacheBytes() / TRACKED_BYTES / settings.shards());
+        this.maxTracked = Math.max(MIN_TRACKED, store.settings().sweepBytes() / TRACKED_BYTES / settings.shards());
     }
 
     public void setListener(ExpiryListener newListener) {

@@ -60,7 +60,7 @@ final class PinnedPages {
     }
 
     private boolean isWithinLimits(Page page) {
-        return bytes + page.content().length <= store.settings().budgetBytes()
+        return bytes + page.content().length <= store.settings().maxBytesRead()
                 && elements + page.elementCount() <= store.settings().maxElementsRead();
     }
 
@@ -100,9 +100,9 @@ final class PinnedPages {
     private void add(Page page) {
         if (!isWithinLimits(page)) {
             throw new PageException(new Failure.BadRequest(
-                    "the command reads more than " + (store.settings().budgetBytes() >> 20) + " MiB or "
+                    "the command reads more than " + (store.settings().maxBytesRead() >> 20) + " MiB or "
                             + store.settings().maxElementsRead() + " elements of '" + keyOf(page.name())
-                            + "'; use a scan or smaller ranges, or raise -Xmx"));
+                            + "'; use a scan or smaller ranges, or raise the node's memory"));
         }
         if (!tryPin(page)) {
             // Release the memory now, or the competing commands would all fail too.

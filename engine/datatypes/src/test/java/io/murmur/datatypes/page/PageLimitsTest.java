@@ -56,11 +56,12 @@ class PageLimitsTest {
     private final List<Object> writes = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
     private final FakeNode node = new FakeNode();
-    private PageStore store = newStore(0);
+    private PageStore store = newStore(2L << 30);
     private int successes;
 
-    private PageStore newStore(long cacheBytes) {
-        return new PageStore(PageSettings.of(TreeShape.DEFAULT, cacheBytes), node, node, new NodeId(1, 1));
+    /** Returns a store without a page cache. */
+    private PageStore newStore(long heapBytes) {
+        return new PageStore(SingleReplica.uncached(TreeShape.DEFAULT, heapBytes), node, node, new NodeId(1, 1));
     }
 
     @AfterEach
@@ -70,9 +71,9 @@ class PageLimitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 64", "100, 100"})
-    void commandReadsAtMostTheBudgetOfTheNode(long cacheMebibytes, int maxMebibytes) {
-        store = newStore(cacheMebibytes << 20);
+    @CsvSource({"256, 64", "1600, 100"})
+    void commandReadsAtMostTheBudgetOfTheNode(long heapMebibytes, int maxMebibytes) {
+        store = newStore(heapMebibytes << 20);
         startRead(maxMebibytes);
         completeFetches();
         assertThat(successes).isOne();

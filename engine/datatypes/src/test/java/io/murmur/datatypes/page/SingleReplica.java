@@ -44,7 +44,7 @@ final class SingleReplica implements AtomicBackend, Clock, Loop {
 
     private final NavigableMap<Key, Cell.Live> cells = new TreeMap<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
-    private final PageStore store = new PageStore(PageSettings.of(TreeShape.TINY, 0), this, this, SELF);
+    private final PageStore store = new PageStore(uncached(TreeShape.TINY, 1L << 30), this, this, SELF);
     private long nowMillis;
     private long writes;
     private int requestsUntilFailure;
@@ -221,5 +221,12 @@ final class SingleReplica implements AtomicBackend, Clock, Loop {
     @Override
     public Timers timers() {
         return (delay, task) -> () -> {};
+    }
+
+    /** Returns the production settings, but without a page cache. */
+    public static PageSettings uncached(TreeShape shape, long heapBytes) {
+        PageSettings defaults = PageSettings.of(shape, heapBytes);
+        return new PageSettings(
+                shape, 0, defaults.maxInlineBytes(), defaults.grace(), defaults.uploadLease(), heapBytes);
     }
 }

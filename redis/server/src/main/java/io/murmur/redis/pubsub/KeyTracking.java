@@ -47,6 +47,9 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     private static final long DEFAULT_MAX_KEYS = 1_000_000;
 
+    /** Approximate heap size of a tracked key or an expiry time, excluding the bytes of the key. */
+    private static final int ENTRY_BYTES = 128;
+
     private static final long[] NO_READERS = {};
 
     /** When a key has this many readers, those that have stopped tracking are pruned before another is added. */
@@ -82,6 +85,12 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private final Map<Key, Long> expiring = new HashMap<>();
 
     private final AtomicLong maxKeys = new AtomicLong(DEFAULT_MAX_KEYS);
+
+    /** The memory limit of {@link #readers}, and also that of {@link #expiries}. */
+    private final long maxTableBytes;
+
+    private final AtomicLong readerBytes = new AtomicLong();
+    private long expiryBytes;
 
     /** Whether the last tracking connection has stopped since the previous {@link #expireAndTrim}. */
     private final AtomicBoolean hasBecomeIdle = new AtomicBoolean();
@@ -122,9 +131,14 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      * Creates an empty table.
      *
      * @param cacheOf returns the cache that stores a session's key
+     * @param maxBytes the memory above which keys are invalidated as if they had changed
      */
     public KeyTracking(
-            ChangeBackend tracker, Clients clients, BiFunction<ClientSession, byte[], CacheSettings> cacheOf) {
+            ChangeBackend tracker,
+            Clients clients,
+            BiFunction<ClientSession, byte[], CacheSettings> cacheOf,
+            long maxBytes) {
+        this.maxTableBytes = maxBytes / 2;
         this.tracker = tracker;
         this.clients = clients;
         this.cacheOf = cacheOf;
@@ -210,10 +224,11 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         if (!registrations.isEmpty()) {
             return false;
         }
-        readers.clear();
+        readers.keySet().forEach(this::removeKey);
         caches.clear();
         synchronized (expiries) {
             expiries.clear();
+            expiryBytes = 0;
             expiring.clear();
         }
         return true;
@@ -287,6 +302,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
                 return ids;
             }
             isFirst[0] = true;
+            readerBytes.addAndGet(known == null ? bytesOf(key) : 0);
             long[] connected = ids.length < READER_PRUNE_THRESHOLD
                     ? ids
                     : Arrays.stream(ids).filter(registrations::containsKey).toArray();
@@ -303,6 +319,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             Long previous = expiring.put(key, atMillis);
             if (previous == null || previous != atMillis) {
                 expiries.add(new ExpiringKey(atMillis, key));
+                expiryBytes += bytesOf(key);
             }
         }
     }
@@ -326,13 +343,13 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     @Override
     public void cleared(String cache) {
-        readers.keySet().removeIf(key -> key.cache().equals(cache));
+        readers.keySet().stream().filter(key -> key.cache().equals(cache)).forEach(this::removeKey);
         invalidateAll(cache);
     }
 
     @Override
     public void lost() {
-        readers.clear();
+        readers.keySet().forEach(this::removeKey);
         invalidateAll(null);
     }
 
@@ -344,8 +361,11 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         List<Invalidation> invalidations = new ArrayList<>();
         synchronized (expiries) {
             while (!expiries.isEmpty()
-                    && (expiries.element().atMillis() <= nowMillis || expiries.size() > maxKeys.get())) {
+                    && (expiries.element().atMillis() <= nowMillis
+                            || expiries.size() > maxKeys.get()
+                            || expiryBytes > maxTableBytes)) {
                 ExpiringKey first = expiries.remove();
+                expiryBytes -= bytesOf(first.key());
                 if (expiring.remove(first.key(), first.atMillis())) {
                     invalidations.add(new Invalidation(first.key(), null));
                 }
@@ -355,7 +375,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             invalidate(invalidations);
         }
         readers.keySet().stream()
-                .limit(Math.max(0, readers.size() - maxKeys.get()))
+                .takeWhile(key -> readers.size() > maxKeys.get() || readerBytes.get() > maxTableBytes)
                 .forEach(this::evict);
         unsubscribeIfIdle(nowMillis);
     }
@@ -365,7 +385,7 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
      * count it again.
      */
     private void evict(Key key) {
-        for (long id : Objects.requireNonNullElse(readers.remove(key), NO_READERS)) {
+        for (long id : removeKey(key)) {
             Registration reader = registrations.get(id);
             if (reader != null) {
                 execute(reader.session, () -> sendKey(reader, new Invalidation(key, null)));
@@ -523,9 +543,24 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         readers.computeIfPresent(key, (ignored, ids) -> {
             long[] others = Arrays.stream(ids).filter(other -> other != id).toArray();
             wasRegistered[0] = others.length < ids.length;
+            readerBytes.addAndGet(others.length == 0 ? -bytesOf(key) : 0);
             return others.length == 0 ? null : others;
         });
         return wasRegistered[0];
+    }
+
+    /** Removes a key from the table, and returns its readers. */
+    private long[] removeKey(Key key) {
+        long[] ids = readers.remove(key);
+        if (ids == null) {
+            return NO_READERS;
+        }
+        readerBytes.addAndGet(-bytesOf(key));
+        return ids;
+    }
+
+    private static int bytesOf(Key key) {
+        return ENTRY_BYTES + key.bytes().length;
     }
 
     private static boolean isPrefix(byte[] prefix, byte[] key) {

@@ -2,6 +2,7 @@ package io.murmur.redis.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.redis.backend.Backend;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
@@ -37,21 +38,24 @@ public final class ScriptCommands implements CommandGroup {
     private final ScriptStore scripts;
     private final FunctionCommands functions;
 
-    public ScriptCommands(Keyspace keyspace, Backend backend) {
-        this(keyspace, LIBRARY_LEASE, new ScriptPeers(backend));
+    public ScriptCommands(Keyspace keyspace, Backend backend, long heapBytes) {
+        this(keyspace, LIBRARY_LEASE, new ScriptPeers(backend), heapBytes);
     }
 
-    private ScriptCommands(Keyspace keyspace, CachedLibraries.Times times, ScriptStore.Peers peers) {
+    private ScriptCommands(Keyspace keyspace, CachedLibraries.Times times, ScriptStore.Peers peers, long heapBytes) {
         this.keyspace = keyspace;
         this.runner = new ScriptRunner(keyspace);
-        this.scripts = new ScriptStore(keyspace, peers);
+        this.scripts = new ScriptStore(keyspace, peers, HeapShare.SCRIPTS.of(heapBytes));
         this.functions = new FunctionCommands(keyspace, runner, new LibraryStore(keyspace, times));
     }
 
     /** Creates commands without peers. They read the libraries on every use, so changes never wait for a lease. */
     public static ScriptCommands withoutLibraryCache(Keyspace keyspace) {
         return new ScriptCommands(
-                keyspace, new CachedLibraries.Times(Duration.ZERO, Duration.ZERO), new ScriptStore.Peers() {});
+                keyspace,
+                new CachedLibraries.Times(Duration.ZERO, Duration.ZERO),
+                new ScriptStore.Peers() {},
+                HeapShare.AMPLE_HEAP_BYTES);
     }
 
     /**

@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ScriptStore {
 
-    /** The size limit of each of the two local caches. */
-    private static final int MAX_BYTES = 64 << 20;
-
     /** The same limit as in Valkey. */
     private static final int MAX_EVAL_SCRIPTS = 500;
 
@@ -71,19 +68,27 @@ final class ScriptStore {
     /** The scripts that this node has cached since the last flush. */
     private static final class LocalScripts {
         private final Queue<EvalScript> evicted = new ConcurrentLinkedQueue<>();
-        private final Cache<String, LuaScript> loaded = CacheBuilder.newBuilder()
-                .maximumWeight(MAX_BYTES)
-                .weigher((String sha1, LuaScript script) -> script.text().length + 200)
-                .build();
+        private final Cache<String, LuaScript> loaded;
+        private final Cache<String, EvalScript> evaluated;
 
-        /** The minimum weight limits the number of scripts, and the single segment keeps them in one LRU order. */
-        private final Cache<String, EvalScript> evaluated = CacheBuilder.newBuilder()
-                .concurrencyLevel(1)
-                .maximumWeight(MAX_BYTES)
-                .weigher((String sha1, EvalScript entry) ->
-                        Math.max(MAX_BYTES / MAX_EVAL_SCRIPTS, entry.script().text().length))
-                .removalListener(this::onRemoval)
-                .build();
+        /** Gives most of the memory to the scripts of {@code EVAL}, because a loaded script can be read again. */
+        LocalScripts(long maxBytes) {
+            long evalBytes = maxBytes * 3 / 4;
+            loaded = CacheBuilder.newBuilder()
+                    .concurrencyLevel(1)
+                    .maximumWeight(maxBytes - evalBytes)
+                    .weigher((String sha1, LuaScript script) -> script.text().length + 200)
+                    .build();
+            // The minimum weight limits the number of scripts, and the single segment keeps them in one LRU order.
+            int minWeight = (int) (evalBytes / MAX_EVAL_SCRIPTS);
+            evaluated = CacheBuilder.newBuilder()
+                    .concurrencyLevel(1)
+                    .maximumWeight(evalBytes)
+                    .weigher((String sha1, EvalScript entry) ->
+                            Math.max(minWeight, entry.script().text().length))
+                    .removalListener(this::onRemoval)
+                    .build();
+        }
 
         private void onRemoval(RemovalNotification<String, EvalScript> removal) {
             EvalScript entry = Objects.requireNonNull(removal.getValue());
@@ -143,11 +148,14 @@ final class ScriptStore {
 
     private final Keyspace keyspace;
     private final Peers peers;
-    private volatile LocalScripts local = new LocalScripts();
+    private final long maxCachedBytes;
+    private volatile LocalScripts local;
 
-    ScriptStore(Keyspace keyspace, Peers peers) {
+    ScriptStore(Keyspace keyspace, Peers peers, long maxCachedBytes) {
         this.keyspace = keyspace;
         this.peers = peers;
+        this.maxCachedBytes = maxCachedBytes;
+        this.local = new LocalScripts(maxCachedBytes);
         peers.onFlush(this::dropCached);
     }
 
@@ -273,6 +281,6 @@ final class ScriptStore {
     }
 
     private void dropCached() {
-        local = new LocalScripts();
+        local = new LocalScripts(maxCachedBytes);
     }
 }

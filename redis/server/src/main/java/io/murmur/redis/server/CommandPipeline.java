@@ -25,9 +25,6 @@ final class CommandPipeline {
     /** Limit on the expected total reply size of the commands in flight, estimated from the largest recent reply. */
     private static final long MAX_EXPECTED_REPLY_BYTES = 16 << 20;
 
-    /** No further command starts while pending requests and buffered replies occupy this many bytes. */
-    private static final long MAX_BUFFERED_BYTES = 16 << 20;
-
     /** Maximum number of commands in flight until their latency and the size of their replies have been observed. */
     private static final int INITIAL_IN_FLIGHT = 16;
 
@@ -40,6 +37,7 @@ final class CommandPipeline {
     private final Deque<PendingCommand> pending = new ArrayDeque<>();
     private final InFlightKeys keys = new InFlightKeys();
     private final long maxExpectedReplyBytes;
+    private final PipelineBudget.Share memory;
 
     /** The current limit on the commands in flight, like TCP's congestion window. */
     private int window = INITIAL_IN_FLIGHT;
@@ -49,7 +47,6 @@ final class CommandPipeline {
     private int running;
     private int runningWrites;
     private int runningExclusive;
-    private long heldBytes;
 
     /** Whether an exclusive command is running outside a batch. */
     private boolean isExclusive;
@@ -62,7 +59,8 @@ final class CommandPipeline {
      *
      * @param maxUnreadReplyBytes the node's limit for large replies that clients have not read
      */
-    CommandPipeline(long maxUnreadReplyBytes) {
+    CommandPipeline(long maxUnreadReplyBytes, PipelineBudget budget) {
+        memory = budget.new Share();
         maxExpectedReplyBytes = Math.min(MAX_EXPECTED_REPLY_BYTES, maxUnreadReplyBytes / 2);
         replySizeEstimate = (int) (maxExpectedReplyBytes / INITIAL_IN_FLIGHT);
     }
@@ -76,7 +74,7 @@ final class CommandPipeline {
                 && inFlight < window
                 && (inFlight == 0 || (long) inFlight * replySizeEstimate < maxExpectedReplyBytes)
                 && pending.size() < MAX_IN_FLIGHT
-                && heldBytes < MAX_BUFFERED_BYTES;
+                && memory.hasCapacity();
     }
 
     /** Returns the number of commands started since the connection was opened. */
@@ -169,7 +167,7 @@ final class CommandPipeline {
     /** Accounts for memory that a command occupies until its reply is written. */
     private void hold(PendingCommand command, long bytes) {
         command.hold(bytes);
-        heldBytes += bytes;
+        memory.add(bytes);
     }
 
     /** Writes the replies of completed commands in order, stopping at the first incomplete command. */
@@ -184,7 +182,7 @@ final class CommandPipeline {
                 return;
             }
             pending.remove();
-            heldBytes -= first.heldBytes();
+            memory.add(-first.heldBytes());
             Reply reply = first.deliver();
             if (reply != null) {
                 long size = replies.write(reply, session.protocol(), first);
@@ -209,5 +207,10 @@ final class CommandPipeline {
                 .filter(each -> !each.isComplete())
                 .mapToLong(PendingCommand::reservedBytes)
                 .sum();
+    }
+
+    /** Returns the pipeline's memory to the node's budget when the connection has closed. */
+    void close() {
+        memory.close();
     }
 }

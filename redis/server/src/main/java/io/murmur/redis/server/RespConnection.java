@@ -172,7 +172,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
         this.routing = server.redirects().new ClientRouting(isExternal(), isClusterMode);
-        this.pipeline = new CommandPipeline(server.replyBudget().maxBytes());
+        this.pipeline = new CommandPipeline(server.replyBudget().maxBytes(), server.pipelineBudget());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
         this.batcher = new CommandBatcher(server.host(), session, pipeline, nanoTime);
@@ -303,6 +303,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         stall.reset();
         replies.discard();
         requests.close(pipeline.reservedBytes());
+        pipeline.close();
         session.release();
         server.host().channels().removeAll(session);
         server.closed(this);

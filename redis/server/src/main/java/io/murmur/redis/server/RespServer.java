@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.model.CacheSettings;
@@ -92,19 +93,6 @@ public final class RespServer implements Clients {
     /** Maximum request size, which fits the largest transaction. */
     private static final long MAX_REQUEST_BYTES = TransactionFunction.MAX_WRITTEN_BYTES;
 
-    /** The size of the largest string that this node's heap can receive. */
-    private static final long MAX_STRING_BYTES =
-            Math.max(Limits.VALUE_CEILING_BYTES, Runtime.getRuntime().maxMemory() / 4);
-
-    /**
-     * The limit for unread large replies, as a multiple of the request budget. Most replies refer to values that are in
-     * memory anyway.
-     */
-    private static final int REPLY_BUDGET_FACTOR = 2;
-
-    /** The commands queued by {@code MULTI} are limited to this multiple of the request budget. */
-    private static final int TRANSACTION_BUDGET_FACTOR = 2;
-
     /** The services that the server needs from its node. All methods are thread-safe and do not block. */
     public interface Host extends CommandPermissions.CacheLookup {
 
@@ -139,6 +127,9 @@ public final class RespServer implements Clients {
 
         /** Returns the maximum size of a value in bytes. */
         int maxValueBytes();
+
+        /** Returns the node's heap, from which each {@link HeapShare} follows. */
+        long heapBytes();
 
         /** Returns the setting {@code timeouts.write}. */
         long writeTimeoutNanos();
@@ -185,6 +176,7 @@ public final class RespServer implements Clients {
     private final Redirects redirects = new Redirects();
     private final KeyTracking tracking;
     private final ReplyBudget replyBudget;
+    private final PipelineBudget pipelineBudget;
     private final RejectionLog problemLog = new RejectionLog(LOG, System::nanoTime);
     private final Map<Long, RespConnection> connections = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
@@ -219,10 +211,12 @@ public final class RespServer implements Clients {
         this.maxConnections = maxConnections;
         this.requestBytes = requestBytes;
         this.buffers = buffers;
-        this.replyBudget = new ReplyBudget(REPLY_BUDGET_FACTOR * requestBytes.maxBytes());
-        this.transactionBudget = new QueuedTransaction.QueueBudget(TRANSACTION_BUDGET_FACTOR * requestBytes.maxBytes());
+        this.replyBudget = new ReplyBudget(HeapShare.LARGE_REPLIES.of(host.heapBytes()));
+        this.pipelineBudget = new PipelineBudget(HeapShare.PIPELINES.of(host.heapBytes()));
+        this.transactionBudget = new QueuedTransaction.QueueBudget(HeapShare.QUEUED_COMMANDS.of(host.heapBytes()));
         this.pauseDetector = pauseDetector;
-        this.tracking = new KeyTracking(host.tracker(), this, host::cacheOf);
+        this.tracking =
+                new KeyTracking(host.tracker(), this, host::cacheOf, HeapShare.TRACKED_KEYS.of(host.heapBytes()));
     }
 
     /**
@@ -323,6 +317,10 @@ public final class RespServer implements Clients {
         return Security.requiresLogin(security) && session.user() == null;
     }
 
+    PipelineBudget pipelineBudget() {
+        return pipelineBudget;
+    }
+
     ReplyBudget replyBudget() {
         return replyBudget;
     }
@@ -339,7 +337,8 @@ public final class RespServer implements Clients {
         // A reply that is not streamed stays in memory until the client has read all of it.
         long maxBytes = buffers.maxBytes() / 2;
         if (bytes > maxBytes && ReplyWriter.wireBytesOf(reply) > maxBytes) {
-            return Reply.error("ERR the reply exceeds " + maxBytes + " bytes; read less at once, or raise -Xmx");
+            return Reply.error(
+                    "ERR the reply exceeds " + maxBytes + " bytes; read less at once, or raise the node's memory");
         }
         return replyBudget.hasCapacity() ? reply : Reply.error(SessionErrors.REPLY_BUDGET_EXCEEDED);
     }
@@ -371,6 +370,7 @@ public final class RespServer implements Clients {
      * maximum size.
      */
     RequestDecoder.Bounds boundsOf(ClientSession session) {
+        long maxStringBytes = Math.max(Limits.VALUE_CEILING_BYTES, host.heapBytes() / 4);
         return needsLogin(session)
                 ? RequestDecoder.Bounds.UNAUTHENTICATED
                 : new RequestDecoder.Bounds(
@@ -378,7 +378,7 @@ public final class RespServer implements Clients {
                         host.maxValueBytes(),
                         Math.max(
                                 Math.min(MAX_REQUEST_BYTES, requestBytes.maxBytes()),
-                                Math.min(MAX_STRING_BYTES, host.maxValueBytes()) + (1 << 20)));
+                                Math.min(maxStringBytes, host.maxValueBytes()) + (1 << 20)));
     }
 
     /** Whether a new connection is accepted, or why it is rejected. */

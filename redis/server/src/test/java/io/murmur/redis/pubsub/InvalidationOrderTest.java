@@ -44,7 +44,8 @@ class InvalidationOrderTest {
             Reflection.newProxy(
                     Clients.class,
                     (proxy, method, arguments) -> clients.get(((Long) arguments[0]).intValue() - 1).session),
-            (session, key) -> CACHE);
+            (session, key) -> CACHE,
+            100_000);
     private final Client reader = new Client();
     private final Client writer = new Client();
     private boolean isSubscribed;
@@ -81,6 +82,25 @@ class InvalidationOrderTest {
         writer.runLoop();
         assertThat(target.received).containsExactly("key");
         assertThat(writer.received).containsExactly("OK");
+    }
+
+    @Test
+    void invalidatesLongKeysThatExceedTheMemoryLimit() {
+        reader.start(DEFAULT);
+        runAll();
+        for (int round = 0; round < 2; round++) {
+            tracking.lost();
+            runAll();
+            reader.received.clear();
+            for (int key = 0; key < 10; key++) {
+                reader.read(key + "k".repeat(8_000));
+            }
+            tracking.expireAndTrim(0);
+            runAll();
+
+            assertThat(tracking.keys()).isEqualTo(6);
+            assertThat(reader.received).hasSize(4);
+        }
     }
 
     @Test

@@ -20,7 +20,7 @@ class CommandPipelineTest {
             CacheSettings.named("test"),
             new int[0]);
 
-    private final CommandPipeline pipeline = new CommandPipeline(1 << 20);
+    private final CommandPipeline pipeline = new CommandPipeline(1 << 20, new PipelineBudget(16 << 20));
 
     /** Starts commands until the pipeline is full, and returns their number. */
     private int fill() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
@@ -545,7 +546,8 @@ class RespConnectionTest {
         for (int i = 0; i < 400; i++) {
             send("set " + i + " " + value);
         }
-        assertThat(started.size()).isBetween(200, 280);
+        assertThat(started)
+                .hasSize((int) Math.ceilDiv(HeapShare.PIPELINES.of(server.host().heapBytes()), value.length()));
         assertThat(channel.config().isAutoRead()).isFalse();
 
         for (int i = 0; i < 400; i++) {
@@ -565,7 +567,7 @@ class RespConnectionTest {
         replies();
         send("get a");
         send("long b\n".repeat(200).split("\n"));
-        // About 160 replies of 100,000 bytes reach the limit while they wait for the first command.
+        // A few replies of 100,000 bytes reach the limit while they wait for the first command.
         send("get c");
         assertThat(started.keySet()).containsExactly("get a");
         assertThat(channel.config().isAutoRead()).isFalse();

@@ -96,6 +96,11 @@ class StubHost implements RespServer.Host {
     }
 
     @Override
+    public long heapBytes() {
+        return 64 << 20;
+    }
+
+    @Override
     public int maxValueBytes() {
         return 1 << 20;
     }

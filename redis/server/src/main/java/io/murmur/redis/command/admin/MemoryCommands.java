@@ -134,7 +134,7 @@ public final class MemoryCommands implements CommandGroup {
         String used = String.format(
                 Locale.ROOT, "%d MiB of the %d MiB heap are in use", heap.getUsed() >> 20, heap.getMax() >> 20);
         return heap.getUsed() > MAX_HEAP_FRACTION * heap.getMax()
-                ? used + ". Unless most of it is garbage, increase the heap (MURMUR_JAVA_OPTIONS=-Xmx...).\n"
+                ? used + ". Unless most of it is garbage, raise the setting 'memory'.\n"
                 : used + ", including garbage. The heap is large enough.\n";
     }
 }

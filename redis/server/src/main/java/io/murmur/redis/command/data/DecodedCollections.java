@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.ElementCollection;
 import io.murmur.datatypes.collection.StoredCollection;
@@ -19,9 +20,9 @@ final class DecodedCollections {
     /** The minimum size of a cached value. Decoding a smaller value is as fast as a cache lookup. */
     private static final int MIN_VALUE_BYTES = 1 << 10;
 
-    /** The approximate memory limit of the cache. */
+    /** The approximate memory limit of the cache, which all nodes of a process share. */
     private static final long MAX_BYTES =
-            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+            HeapShare.DECODED_COLLECTIONS.of(Runtime.getRuntime().maxMemory());
 
     /** The estimated memory overhead of each decoded element. */
     private static final int ELEMENT_OVERHEAD_BYTES = 80;
