@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class CacheIterator extends AbstractIterator<SsTable.LazyEntry> {
 
     /** A seek costs about as much as skipping this many entries. */
-    private static final int MAX_SKIPPED = 64;
+    static final int MAX_SKIPPED = 64;
 
     private final SsTable table;
     private final String cache;

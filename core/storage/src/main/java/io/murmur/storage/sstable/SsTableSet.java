@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -209,11 +210,20 @@ public final class SsTableSet {
                             .toList());
             List<KeyedCell> found = new ArrayList<>();
             long bytes = 0;
+            int skipped = 0;
             for (Key key = merged.nextKey();
                     key != null && key.slot() <= slots.last() && found.size() < limit;
                     key = merged.nextKey()) {
                 if (cache == null && !slotFilter.test(key.slot())) {
                     merged.skip();
+                    if (++skipped == acquired.size() * CacheIterator.MAX_SKIPPED) {
+                        int next = IntStream.range(key.slot(), Slots.COUNT)
+                                .filter(slotFilter)
+                                .findFirst()
+                                .orElse(Slots.COUNT);
+                        merged = new MergingIterator(acquired, SsTableKey.startOf(next), false);
+                        skipped = 0;
+                    }
                 } else if (bytes >= PAGE_BYTES) {
                     return new TableScanPage(found, true);
                 } else {
