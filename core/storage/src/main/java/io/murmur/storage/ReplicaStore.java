@@ -425,7 +425,7 @@ public final class ReplicaStore implements AutoCloseable {
             ShardStore shard = shards.get(index);
             threads.runOnShard(index, () -> {
                 // Small memtables must not pile up behind a slow flush, because the shard would reject writes.
-                int retained = shard.isFlushing() ? settings.maxLogSegments() : logSegments();
+                int retained = shard.isFlushing() ? settings.logSegments(Long.MAX_VALUE) : logSegments();
                 shard.flushOlderThan(newest - retained, () -> {});
             });
         }

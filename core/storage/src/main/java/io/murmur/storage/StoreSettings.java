@@ -37,6 +37,9 @@ public record StoreSettings(
 
     private static final long MIN_LOG_BYTES = 24 << 20;
 
+    /** Limits the time of a replay. */
+    private static final long MAX_LOG_BYTES = 512 << 20;
+
     /** Additional minimum for each shard, because each flush writes one SSTable per shard. */
     private static final long MIN_LOG_BYTES_PER_SHARD = 8 << 20;
 
@@ -75,7 +78,8 @@ public record StoreSettings(
      * saves disk space, but causes more flushes and compactions. It therefore grows to half the size of the SSTables.
      */
     int logSegments(long tableBytes) {
-        long bytes = Math.max(MIN_LOG_BYTES + shards * MIN_LOG_BYTES_PER_SHARD, tableBytes / 2);
+        long bytes =
+                Math.max(MIN_LOG_BYTES + shards * MIN_LOG_BYTES_PER_SHARD, Math.min(MAX_LOG_BYTES, tableBytes / 2));
         return (int) Math.min(Math.ceilDiv(bytes, logSegmentBytes), maxLogSegments);
     }
 }

@@ -288,6 +288,8 @@ final class FastReads {
         private void detachAll(boolean isPeerOverdue) {
             after(lastDeadlineNanos - context.now(), () -> context.calls().close(id));
             BatchMasks.forEach(attached, index -> detach(index, isPeerOverdue));
+            // The batch lives until its deadline, and the callers may hold large results.
+            reads.clear();
         }
 
         @Override
