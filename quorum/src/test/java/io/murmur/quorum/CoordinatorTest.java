@@ -116,11 +116,12 @@ class CoordinatorTest {
 
     @Test
     void defaultsToLevelOfCache() {
-        bench.warmUp().get(null);
-        bench.put("value", null);
+        bench.get(null);
+        ReadDigest read = bench.lastTo(SECOND, ReadDigest.class);
+        bench.warmUp().put("value", null);
 
         assertThat(bench.replies).isEmpty();
-        bench.respond(SECOND, bench.lastTo(SECOND, ReadDigest.class), null);
+        bench.respond(SECOND, read, null);
         bench.acknowledge(THIRD);
         assertThat(bench.replies).hasSize(2);
     }

@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import static io.murmur.protocol.ClientRequest.TTL_NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
@@ -67,7 +68,9 @@ class LargeResultRetryTest {
         assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
         byte[] largest = value(4, PeerReply.MAX_RESULT_BYTES - 1);
         client.apply(set(largest), null);
-        client.apply(set(largest), client.newOrigin());
+        for (long bytes = 0; bytes < HeapShare.LARGE_RESULTS.of(HeapShare.AMPLE_HEAP_BYTES); bytes += largest.length) {
+            client.apply(set(largest), client.newOrigin());
+        }
         IdempotencyKey latest = client.newOrigin();
         client.apply(set(SECOND), latest);
 
