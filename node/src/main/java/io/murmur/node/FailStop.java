@@ -73,7 +73,8 @@ final class FailStop {
         }
     }
 
-    private static void disconnect(SingleThreadEventLoop loop) {
+    /** Closes a loop's channels and stops it. Netty may leave them open if a loop is shut down while it runs tasks. */
+    static void disconnect(SingleThreadEventLoop loop) {
         if (loop.inEventLoop()) {
             List<Channel> channels = new ArrayList<>();
             loop.registeredChannelsIterator().forEachRemaining(channels::add);

@@ -74,6 +74,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -757,7 +758,8 @@ public final class Node implements NodeView, AutoCloseable {
 
     private void shutDownLoops() {
         loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
-        acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        FailStop.disconnect((SingleThreadEventLoop) acceptor.next());
+        acceptor.terminationFuture().awaitUninterruptibly();
         controlLoop.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
