@@ -12,6 +12,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that a retried atomic operation returns its original result, even if that is a large value. */
@@ -59,6 +60,7 @@ class LargeResultRetryTest {
     }
 
     @Test
+    @Tag("slow")
     void operationWithEvictedResultIsNotApplied() {
         SingleKeyClient client = new SingleKeyClient(Mutant.NONE);
         client.apply(set(FIRST), null);

@@ -132,7 +132,10 @@ final class EvictionChoice {
 
     /** Returns whether nearly all victims are in S3-FIFO's main queue, because they have been used since insertion. */
     boolean areInMainQueue(Victims victims) {
-        return policy.isFrequencyBased() && areNearlyAll(victims.sample(), sampled -> !sampled.isOnProbation());
+        // While the small queue is passed over, a value that was read once must outlive its unread values.
+        return policy.isFrequencyBased()
+                && usage.used() <= MAX_USAGE_FOR_SMALL_QUEUE
+                && areNearlyAll(victims.sample(), sampled -> !sampled.isOnProbation());
     }
 
     /** Returns whether so many values have been used that some of them must be evicted. */
