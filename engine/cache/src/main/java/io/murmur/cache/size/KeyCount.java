@@ -29,8 +29,8 @@ public record KeyCount(long keys, long bytes, long expiring, double totalTtlMill
         double scale = endSlot == Slots.COUNT
                 ? 1
                 : IntStream.range(0, Slots.COUNT).filter(slots).count()
-                        / Math.max(
-                                1.0, IntStream.range(0, endSlot).filter(slots).count());
+                        / (double) Math.max(
+                                1, IntStream.range(0, endSlot).filter(slots).count());
         double outlierBytes = OUTLIER_SHARE * Amount.of(sample, sampled -> true).bytes();
         double keys = 0;
         double bytes = 0;
