@@ -73,7 +73,11 @@ class MemoryLimitTest {
                 .settings("resp.hold-sockets=false")
                 .command((node, command) -> groups.get(node).wrap(withLauncher(command)))
                 .start()) {
-            assertThat(folder.resolve("cluster/a.log")).content().contains("with 274 MiB of heap");
+            assertThat(ProcessHandle.current()
+                            .children()
+                            .map(node -> node.info().commandLine().orElse("")))
+                    .filteredOn(command -> command.contains("-Xmx274m"))
+                    .hasSize(NODES);
             floodWithLargeValues(cluster);
 
             cluster.kill(DOWN);
