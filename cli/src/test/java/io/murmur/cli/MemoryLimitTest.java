@@ -111,7 +111,7 @@ class MemoryLimitTest {
         return launcher;
     }
 
-    /** Writes about a heap of values at once, and checks that small requests are served meanwhile. */
+    /** Writes about a heap of values concurrently, and checks that small requests are served meanwhile. */
     private void floodWithLargeValues(NodeProcesses cluster) throws Exception {
         List<Future<?>> flood = startClients(
                 cluster,

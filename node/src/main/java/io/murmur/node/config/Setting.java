@@ -214,7 +214,7 @@ public enum Setting {
             "storage.row-cache-bytes",
             "",
             "reduces the memory for recently used values (the row cache), across all shards; empty means"
-                    + " all that 'memory' leaves for it"),
+                    + " the size derived from 'memory'"),
     LOG_SEGMENT_BYTES("storage.log-segment-bytes", "8MiB", "size at which the commit log starts a new segment"),
     SYNC_INTERVAL(
             "storage.sync-interval", "100ms", "how often the commit log is synced for caches with durability=interval"),

@@ -138,7 +138,7 @@ final class EvictionChoice {
                 && areNearlyAll(victims.sample(), sampled -> !sampled.isOnProbation());
     }
 
-    /** Returns whether so many values have been used that some of them must be evicted. */
+    /** Returns whether more than {@link #MAX_USED_SHARE} of the evictable values have been used. */
     boolean areMostValuesUsed() {
         return usage.shareOf(candidates, SampledValue::isUsed)
                 > MAX_USED_SHARE * usage.shareOf(candidates, sampled -> true);

@@ -243,7 +243,7 @@ final class IndividualEviction {
             return steps < MAX_STEPS && found.size() < MAX_BATCH_SIZE;
         }
 
-        /** Adds the oldest of the recent writes if the scan is too slow, but only so many that eviction catches up. */
+        /** If the scan is too slow, adds the oldest recent writes until eviction would no longer be behind. */
         private void addSubstitutes() {
             if (scannedCells >= MAX_CELLS_PER_CANDIDATE * scannedCandidates && usage.isBehind()) {
                 double needed = wantedShare * usage.overdueFraction();
