@@ -14,7 +14,7 @@ x-node: &node
     dockerfile: docker/Dockerfile
     args:
       BASE: ${MURMUR_BASE:-eclipse-temurin:25.0.3_9-jre-noble}
-  mem_limit: ${MURMUR_MEMORY:-768m}
+  mem_limit: ${NODE_MEMORY_LIMIT:-768m}
   # Allows time to finish requests in flight (timeouts.drain) and to close files.
   stop_grace_period: 30s
   restart: unless-stopped

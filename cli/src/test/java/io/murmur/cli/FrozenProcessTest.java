@@ -67,11 +67,10 @@ class FrozenProcessTest {
     /** Verifies that a client still receives its replies after closing its output, as {@code nc -N} does. */
     private static void assertRepliesAfterHalfClose(int port) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream()
-                    .write("SET last 1\r\nINCR last\r\n".repeat(100).getBytes(ISO_8859_1));
+            socket.getOutputStream().write(("INCR last\r\n" + "PING\r\n".repeat(200)).getBytes(ISO_8859_1));
             socket.shutdownOutput();
             assertThat(new String(socket.getInputStream().readAllBytes(), ISO_8859_1))
-                    .isEqualTo("+OK\r\n:2\r\n".repeat(100));
+                    .isEqualTo(":1\r\n" + "+PONG\r\n".repeat(200));
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,7 @@ class MemoryLimitTest {
 
     private static final int NODES = 3;
     private static final int DOWN = NODES - 1;
-    private static final Duration MIXED_LOAD = Duration.ofSeconds(Scale.of(40, 20 * 60));
+    private static final Duration MIXED_LOAD = Duration.ofSeconds(Scale.of(30, 20 * 60));
     private static final int CLIENTS = 8;
     private static final int KEYS_PER_PIPELINE = 16;
 
@@ -43,6 +44,12 @@ class MemoryLimitTest {
     private static final int KEYS_PER_CLIENT = 10_000;
 
     private static final int LONG_KEY_BYTES = 8_000;
+
+    /** The hints for this number of long keys would fill a heap. */
+    private static final int MAX_HINTED_KEYS = 35_000;
+
+    private static final Pattern HINTS_ARE_FULL =
+            Pattern.compile("(?i)murmur_hints_dropped_total.*all.is.full.* [1-9]");
     private static final int FLOOD_CLIENTS = 60;
     private static final int MAX_VALUE_BYTES = 4 << 20;
 
@@ -53,7 +60,7 @@ class MemoryLimitTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
     private interface Load {
-        void run(RespClient client, int number) throws IOException;
+        void run(RespClient client, int number) throws Exception;
     }
 
     @AfterEach
@@ -81,13 +88,23 @@ class MemoryLimitTest {
             floodWithLargeValues(cluster);
 
             cluster.kill(DOWN);
+            awaitAll(startClients(cluster, DOWN, DOWN, (client, node) -> fillHintIndex(cluster, node, client)));
             awaitAll(startClients(cluster, DOWN, CLIENTS, MemoryLimitTest::runMixedLoad));
+        }
+    }
 
-            for (int node = 0; node < DOWN; node++) {
-                assertThat(cluster.getText(node, "/metrics"))
-                        .as("hints have reached their limit")
-                        .containsPattern("(?i)murmur_hints_dropped_total.*all.is.full.* [1-9]");
+    /** Writes distinct long keys until the node drops hints for lack of memory. */
+    private static void fillHintIndex(NodeProcesses cluster, int node, RespClient client) throws Exception {
+        for (int written = 0;
+                !HINTS_ARE_FULL.matcher(cluster.getText(node, "/metrics")).find(); ) {
+            assertThat(written)
+                    .as("keys written before hints reach their limit")
+                    .isLessThan(MAX_HINTED_KEYS);
+            Map<String, String> entries = new HashMap<>();
+            while (entries.size() < 4 * KEYS_PER_PIPELINE) {
+                entries.put(Strings.padEnd("hinted:" + node + ":" + written++, LONG_KEY_BYTES, 'k'), "value");
             }
+            setAndGet(client, entries);
         }
     }
 

@@ -133,6 +133,10 @@ final class HintLog {
             context.environment().shard().execute(() -> {
                 isIndexing = false;
                 unindexed.remove();
+                if (hints == null) {
+                    unindexed.add(next);
+                    return;
+                }
                 if (hints.size() < next.count()) {
                     context.recordDamagedFile(target);
                 }

@@ -5,6 +5,7 @@ import io.murmur.model.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -218,15 +219,15 @@ final class HintReplay {
         }
     }
 
-    /** Returns the readable hints of a replayed file, starting at a byte offset. Performs blocking I/O. */
-    static List<HintFormat.ParsedRecord> reread(Disk disk, String name, int from) {
+    /** Returns the readable hints of a replayed file, starting at a byte offset. Returns null if the file cannot be opened now, for example for lack of file descriptors. Performs blocking I/O. */
+    static @Nullable List<HintFormat.ParsedRecord> reread(Disk disk, String name, int from) {
         try {
             return content(readAll(disk, name), Objects.requireNonNull(HintFormat.Name.parse(name))).hints().stream()
                     .filter(hint -> hint.from() >= from)
                     .toList();
         } catch (IOException e) {
             LOG.error("hint file {} cannot be read: {}", name, e.toString());
-            return List.of();
+            return e instanceof FileSystemException && !(e instanceof NoSuchFileException) ? null : List.of();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.handoff;
 
 import io.murmur.model.Invariants;
+import io.murmur.protocol.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the disk space and memory that a shard's hints use. */
@@ -13,6 +14,9 @@ final class HintUsage {
     /** Bytes waiting to be written. */
     private long pendingBytes;
 
+    /** The part of {@link #pendingBytes} in large hints, which must not crowd out small ones. */
+    private long pendingLargeBytes;
+
     private boolean diskIsFull;
 
     /**
@@ -23,7 +27,8 @@ final class HintUsage {
      */
     @Nullable
     DropReason checkLimits(HintLimits bounds, long targetBytes, long hintBytes, boolean isRedirected) {
-        if (pendingBytes > 0 && pendingBytes + hintBytes > bounds.pendingBytes()) {
+        long competingBytes = isLarge(hintBytes) ? pendingLargeBytes : pendingBytes - pendingLargeBytes;
+        if (competingBytes > 0 && competingBytes + hintBytes > bounds.pendingBytes() / 2) {
             return DropReason.OVERLOADED;
         }
         if (isRedirected) {
@@ -35,6 +40,10 @@ final class HintUsage {
         return diskBytes + hintBytes > bounds.totalBytes() || isIndexFull(bounds) ? DropReason.ALL_IS_FULL : null;
     }
 
+    private static boolean isLarge(long hintBytes) {
+        return hintBytes >= WireWriter.LARGE_VALUE_BYTES;
+    }
+
     boolean isIndexFull(HintLimits bounds) {
         return indexBytes >= bounds.indexBytes();
     }
@@ -43,6 +52,7 @@ final class HintUsage {
     void reserve(long bytes) {
         addFileBytes(bytes);
         pendingBytes += bytes;
+        pendingLargeBytes += isLarge(Math.abs(bytes)) ? bytes : 0;
         Invariants.checkNotNegative(pendingBytes, "pending hint bytes");
     }
 

@@ -1,19 +1,22 @@
 package io.murmur.handoff;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.model.InvariantError;
 import org.junit.jupiter.api.Test;
 
 class HintUsageTest {
 
     @Test
-    void secondReleaseFailsCheck() {
+    void pendingLargeHintLeavesCapacityForSmallOnes() {
+        HintLimits limits = new HintLimits(1 << 30, 1 << 30, 1 << 20, 1 << 20, 0);
         HintUsage usage = new HintUsage();
-        usage.addFileBytes(1_000);
-        usage.reserve(100);
-        usage.unreserve(100);
 
-        assertThatThrownBy(() -> usage.unreserve(100)).isInstanceOf(InvariantError.class);
+        usage.reserve(4 << 20);
+        assertThat(usage.checkLimits(limits, 0, 100, false)).isNull();
+        assertThat(usage.checkLimits(limits, 0, 4 << 20, false)).isEqualTo(DropReason.OVERLOADED);
+
+        usage.reserve(100);
+        usage.unreserve(4 << 20);
+        assertThat(usage.checkLimits(limits, 0, 4 << 20, false)).isNull();
     }
 }

@@ -135,7 +135,7 @@ public final class MemoryCommand extends Benchmark {
         report(page, node, redis);
         if (missing > 0) {
             page.line(missing + " of " + PROBES
-                    + " reads missed the row cache; raise storage.row-cache-bytes with --set.");
+                    + " reads missed the row cache; raise memory and storage.row-cache-bytes with --set.");
         }
         return missing <= 0;
     }

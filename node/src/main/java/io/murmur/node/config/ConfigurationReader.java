@@ -511,18 +511,8 @@ public final class ConfigurationReader {
         long memtableBytes = optionalSize(Setting.MEMTABLE_BYTES, 64 << 10, 16L << 30)
                 .orElse(MemoryPlan.of(heapBytes, shards).memtableBytes());
         long available = MemoryPlan.of(heapBytes, shards, memtableBytes).rowCacheBytes();
-        return new MemoryPlan(heapBytes, shards, memtableBytes, rowCacheBytes(available));
-    }
-
-    private long rowCacheBytes(long available) {
-        return get(Setting.ROW_CACHE_BYTES, text -> {
-            long bytes = text.isBlank() ? available : Setting.bytes(text);
-            if (bytes > available) {
-                throw new IllegalArgumentException("it must be from 0 to " + available
-                        + " bytes to fit in the node's memory; remove this setting, or raise 'memory'");
-            }
-            return bytes;
-        });
+        long requested = optionalSize(Setting.ROW_CACHE_BYTES, 0, 1L << 50).orElse(available);
+        return new MemoryPlan(heapBytes, shards, memtableBytes, Math.min(requested, available));
     }
 
     private int bytes(Setting setting, long min, int max) {

@@ -74,9 +74,10 @@ class ConfigurationReaderTest {
         assertThat(ConfigurationReader.read(null, Map.of(), Map.of("memory", "512MiB"))
                         .memory())
                 .isEqualTo(MemoryPlan.of(MemoryPlan.heapBytesFor(512 << 20), 1));
-        assertThatThrownBy(() -> ConfigurationReader.read(
-                        null, Map.of(), Map.of("memory", "512MiB", "storage.row-cache-bytes", "64MiB")))
-                .hasMessageContaining("remove this setting, or raise 'memory'");
+        assertThat(ConfigurationReader.read(
+                                null, Map.of(), Map.of("memory", "512MiB", "storage.row-cache-bytes", "64MiB"))
+                        .memory())
+                .isEqualTo(MemoryPlan.of(MemoryPlan.heapBytesFor(512 << 20), 1));
     }
 
     @Test

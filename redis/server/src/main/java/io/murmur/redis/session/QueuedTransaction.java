@@ -24,6 +24,9 @@ public final class QueuedTransaction {
     /** Maximum number of watched keys per connection. */
     private static final int MAX_WATCHED_KEYS = 100_000;
 
+    /** The bytes per transaction that need no free budget, so that other clients cannot make a small one fail. */
+    private static final int GUARANTEED_BYTES = 32 << 10;
+
     /** Limits the total size of the commands queued by all connections. Thread-safe. */
     public static final class QueueBudget {
         private final AtomicLong bytes = new AtomicLong();
@@ -33,8 +36,8 @@ public final class QueuedTransaction {
             this.maxBytes = maxBytes;
         }
 
-        private boolean tryReserve(long addedBytes) {
-            if (bytes.addAndGet(addedBytes) <= maxBytes) {
+        private boolean tryReserve(long addedBytes, boolean isGuaranteed) {
+            if (bytes.addAndGet(addedBytes) <= maxBytes || isGuaranteed) {
                 return true;
             }
             bytes.addAndGet(-addedBytes);
@@ -98,7 +101,11 @@ public final class QueuedTransaction {
             return reject("ERR Command not allowed inside a transaction");
         }
         long addedBytes = command.request().bytes();
-        if (!sharedBudget.tryReserve(addedBytes)) {
+        if (bytes + addedBytes > sharedBudget.maxBytes) {
+            return reject("ERR the transaction exceeds " + sharedBudget.maxBytes
+                    + " bytes; split it, or raise the node's memory");
+        }
+        if (!sharedBudget.tryReserve(addedBytes, bytes + addedBytes <= GUARANTEED_BYTES)) {
             return reject("TRYAGAIN overloaded: open transactions exceed this node's memory limit; command not queued");
         }
         budget = sharedBudget;

@@ -13,6 +13,7 @@ class PipelineBudgetTest {
         PipelineBudget.Share other = budget.new Share();
 
         large.add(1 << 20);
+        budget.new Share().add(1 << 20);
         other.add(30_000);
         assertThat(large.hasCapacity()).isFalse();
         assertThat(other.hasCapacity()).isTrue();
@@ -23,6 +24,19 @@ class PipelineBudgetTest {
         large.close();
         large.add(1 << 20);
         other.add(-1);
+        assertThat(other.hasCapacity()).isTrue();
+    }
+
+    @Test
+    void oneConnectionCannotExhaustTheBudget() {
+        PipelineBudget budget = new PipelineBudget(1 << 20);
+        PipelineBudget.Share large = budget.new Share();
+        PipelineBudget.Share other = budget.new Share();
+
+        large.add(5 << 20);
+        other.add(400_000);
+
+        assertThat(large.hasCapacity()).isFalse();
         assertThat(other.hasCapacity()).isTrue();
     }
 }

@@ -1,0 +1,36 @@
+package io.murmur.redis.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.murmur.model.CacheSettings;
+import io.murmur.redis.resp.CommandRequest;
+import io.murmur.redis.resp.Reply;
+import org.junit.jupiter.api.Test;
+
+class QueuedTransactionTest {
+
+    private final QueuedTransaction.QueueBudget budget = new QueuedTransaction.QueueBudget(100_000);
+
+    private Reply queueInNewTransaction(int valueBytes) {
+        ResolvedCommand set = new ResolvedCommand(
+                CommandTable.get("set"),
+                CommandRequest.of("set", "key", "x".repeat(valueBytes)),
+                Levels.CACHE_DEFAULTS,
+                CacheSettings.named("test"),
+                new int[0]);
+        return new QueuedTransaction().queue(set, budget);
+    }
+
+    @Test
+    void otherTransactionsCannotMakeASmallOneFail() {
+        assertThat(queueInNewTransaction(99_000)).isEqualTo(new Reply.Simple("QUEUED"));
+
+        assertThat(queueInNewTransaction(50_000)).asString().contains("TRYAGAIN");
+        assertThat(queueInNewTransaction(20_000)).isEqualTo(new Reply.Simple("QUEUED"));
+    }
+
+    @Test
+    void doesNotSuggestRetryingATransactionThatNeverFits() {
+        assertThat(queueInNewTransaction(100_001)).asString().contains("ERR the transaction exceeds 100000 bytes");
+    }
+}
