@@ -69,8 +69,14 @@ final class CellLookup {
         this.cached = new RowCache(rowCacheBytes, records);
     }
 
+    /** Prefetches what lookups of these keys need into the CPU cache. See {@link RowCache#prefetch}. */
     void prefetch(List<Key> keys) {
-        cached.prefetch(keys, key -> {});
+        List<Key> uncached = new ArrayList<>();
+        cached.prefetch(keys, uncached::add);
+        if (!uncached.isEmpty()) {
+            memtables.prefetch(uncached);
+            prefetchSink += tables.prefetchFilters(uncached);
+        }
     }
 
     /**
@@ -136,22 +142,24 @@ final class CellLookup {
             callback.accept(new ReadOutcome.Found(cell));
             return;
         }
-        ReadOutcome.Found inMemory = findInMemtables(key);
-        if (inMemory != null) {
-            callback.accept(inMemory);
+        Cell unflushed = memtables.get(key);
+        List<SsTable> candidates = tables.candidates(key, minTimestamp(unflushed));
+        if (candidates.isEmpty()) {
+            callback.accept(onMemtableResult(key, unflushed));
         } else if (reads.isFull(0)) {
             callback.accept(new ReadOutcome.Refused(StorageFault.OVERLOADED, reads.backlog()));
         } else {
-            readSsTables(key, memtables.get(key), callback);
+            readSsTables(key, unflushed, candidates, callback);
         }
     }
 
     /** Finds the newest cell of a key that is not in the row cache. Returns null if it may be in an SSTable. */
     ReadOutcome.@Nullable Found findInMemtables(Key key) {
         Cell cell = memtables.get(key);
-        if (!tables.candidates(key, minTimestamp(cell)).isEmpty()) {
-            return null;
-        }
+        return tables.candidates(key, minTimestamp(cell)).isEmpty() ? onMemtableResult(key, cell) : null;
+    }
+
+    private ReadOutcome.Found onMemtableResult(Key key, @Nullable Cell cell) {
         if (cell == null) {
             return ReadOutcome.Found.NOTHING;
         }
@@ -183,11 +191,16 @@ final class CellLookup {
      * thread.
      */
     void readSsTables(Key key, @Nullable Cell inMemory, Consumer<ReadOutcome> callback) {
+        readSsTables(key, inMemory, tables.candidates(key, minTimestamp(inMemory)), callback);
+    }
+
+    private void readSsTables(
+            Key key, @Nullable Cell inMemory, List<SsTable> candidates, Consumer<ReadOutcome> callback) {
         long flushesBefore = memtables.flushCount();
         long lostBefore = reads.lostTables();
         counters.increment(StoreCounter.SSTABLE_READS);
         reads.submitLookup(
-                live -> new ReadOutcome.Found(live.get(key, minTimestamp(inMemory))),
+                live -> new ReadOutcome.Found(live.get(key, candidates)),
                 inTables -> {
                     // A write made during the read is in memory, unless it has already been flushed.
                     Cell merged = Cell.merge(

@@ -120,7 +120,23 @@ public final class SsTableSet {
 
     /** Returns the SSTables that may contain a cell of the key with at least the given timestamp. Does not block. */
     public List<SsTable> candidates(Key key, long minTimestamp) {
-        return candidates(key, minTimestamp, () -> counters.increment(StoreCounter.BLOOM_SKIPS));
+        List<SsTable> candidates = List.of();
+        long hash = KeyHash.of(key);
+        int skipped = 0;
+        for (SsTable table : tables) {
+            if (table.hasTimestampAtLeast(minTimestamp)) {
+                if (table.mightContain(key, hash)) {
+                    candidates = candidates.isEmpty() ? new ArrayList<>() : candidates;
+                    candidates.add(table);
+                } else {
+                    skipped++;
+                }
+            }
+        }
+        if (skipped > 0) {
+            counters.add(StoreCounter.BLOOM_SKIPS, skipped);
+        }
+        return candidates;
     }
 
     /** Prefetches the Bloom filter blocks of these keys into the CPU cache. The result has no meaning. */
@@ -135,32 +151,18 @@ public final class SsTableSet {
         return sum;
     }
 
-    private List<SsTable> candidates(Key key, long minTimestamp, Runnable skipped) {
-        List<SsTable> candidates = List.of();
-        long hash = KeyHash.of(key);
-        for (SsTable table : tables) {
-            if (table.hasTimestampAtLeast(minTimestamp)) {
-                if (table.mightContain(key, hash)) {
-                    candidates = candidates.isEmpty() ? new ArrayList<>() : candidates;
-                    candidates.add(table);
-                } else {
-                    skipped.run();
-                }
-            }
-        }
-        return candidates;
-    }
-
     /**
-     * Returns the key's newest cell in the SSTables, or null. May miss cells older than the given timestamp. Performs
-     * blocking I/O.
+     * Returns the key's newest cell in the candidates, or null. Searches all SSTables if a candidate has been replaced since. Performs blocking I/O.
+     *
+     * @param candidates a result of {@link #candidates}
      */
-    public @Nullable Cell get(Key key, long minTimestamp) throws IOException {
+    public @Nullable Cell get(Key key, List<SsTable> candidates) throws IOException {
         List<SsTable> acquired = new ArrayList<>();
         try {
-            // The caller's earlier check has already counted the Bloom filter skips.
-            while (!acquireAll(candidates(key, minTimestamp, () -> {}), acquired)) {
+            List<SsTable> wanted = candidates;
+            while (!acquireAll(wanted, acquired)) {
                 release(acquired);
+                wanted = candidates(key, 0);
             }
             // Read the newest SSTables first, so that older ones can usually be skipped.
             acquired.sort((a, b) -> Long.compareUnsigned(
