@@ -200,7 +200,7 @@ final class ShardStore implements Storage {
     public void read(Key key, Consumer<ReadOutcome> onDone) {
         threads.checkOnShard(index);
         Consumer<ReadOutcome> callback = Invariants.once(onDone);
-        if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
+        if (hasPendingWrite(key)) {
             lateWrites.whenFinished(key, () -> log.whenApplied(key, () -> readApplied(key, callback)));
         } else {
             readApplied(key, callback);
@@ -224,7 +224,7 @@ final class ShardStore implements Storage {
     @Override
     public ReadOutcome.@Nullable Found readFromMemory(Key key) {
         threads.checkOnShard(index);
-        if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
+        if (hasPendingWrite(key)) {
             return null;
         }
         Cell cell = cells.cached(key);
@@ -237,9 +237,14 @@ final class ShardStore implements Storage {
     }
 
     @Override
+    public boolean hasPendingWrite(Key key) {
+        return log.isInFlight(key) || lateWrites.isInFlight(key);
+    }
+
+    @Override
     public @Nullable Version highestVersion(Key key) {
         threads.checkOnShard(index);
-        if (log.isInFlight(key) || lateWrites.isInFlight(key)) {
+        if (hasPendingWrite(key)) {
             return null;
         }
         Version stored = cells.highestVersion(key);

@@ -319,7 +319,7 @@ public final class Replica {
 
     /** Returns whether a read of the key may have to wait for an earlier write. */
     public boolean hasPendingWrite(Key key) {
-        return hasBlockedWrite(key) || storage.highestVersion(key) == null;
+        return hasBlockedWrite(key) || storage.hasPendingWrite(key);
     }
 
     private boolean hasBlockedWrite(Key key) {

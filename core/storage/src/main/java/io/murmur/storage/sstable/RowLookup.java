@@ -12,7 +12,7 @@ import org.mapdb.BTreeMap;
  */
 final class RowLookup {
 
-    private static final int SLOTS_PER_RANGE = 4;
+    private static final int SLOTS_PER_RANGE = 2;
 
     private final BTreeMap<byte[], byte[]> tree;
 

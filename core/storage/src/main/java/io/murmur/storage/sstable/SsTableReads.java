@@ -209,12 +209,15 @@ public final class SsTableReads {
         /** Performs reads until none is waiting. Runs on a read thread. */
         private void work() {
             try {
+                long startNanos = clock.monotonicNanos();
                 for (int index = nextRead.getAndIncrement(); index < reads.size(); index = nextRead.getAndIncrement()) {
-                    long startNanos = clock.monotonicNanos();
                     completions.add(perform(reads.get(index)));
-                    if (hasWaitingReads() && clock.monotonicNanos() - startNanos > SLOW_READ_NANOS) {
+                    long endNanos = clock.monotonicNanos();
+                    if (hasWaitingReads() && endNanos - startNanos > SLOW_READ_NANOS) {
                         onSlowRead();
+                        endNanos = clock.monotonicNanos();
                     }
+                    startNanos = endNanos;
                 }
             } finally {
                 jobs.finish();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -126,7 +127,7 @@ public final class SsTableSet {
         for (SsTable table : tables) {
             if (table.hasTimestampAtLeast(minTimestamp)) {
                 if (table.mightContain(key, hash)) {
-                    candidates = candidates.isEmpty() ? new ArrayList<>() : candidates;
+                    candidates = candidates.isEmpty() ? new ArrayList<>(2) : candidates;
                     candidates.add(table);
                 } else {
                     skipped++;
@@ -141,7 +142,8 @@ public final class SsTableSet {
 
     /** Prefetches the Bloom filter blocks of these keys into the CPU cache. The result has no meaning. */
     public int prefetchFilters(List<Key> keys) {
-        long[] hashes = keys.stream().mapToLong(KeyHash::of).toArray();
+        long[] hashes = new long[keys.size()];
+        Arrays.setAll(hashes, index -> KeyHash.of(keys.get(index)));
         int sum = 0;
         for (SsTable table : tables) {
             for (long hash : hashes) {
@@ -157,7 +159,7 @@ public final class SsTableSet {
      * @param candidates a result of {@link #candidates}
      */
     public @Nullable Cell get(Key key, List<SsTable> candidates) throws IOException {
-        List<SsTable> acquired = new ArrayList<>();
+        List<SsTable> acquired = new ArrayList<>(candidates.size());
         try {
             List<SsTable> wanted = candidates;
             while (!acquireAll(wanted, acquired)) {

@@ -21,12 +21,15 @@ public final class SsTableWriter {
 
     /**
      * If any cell is larger than this, cells are stored outside the B-tree leaves. Otherwise reading one would load all
-     * of its leaf's up to 32 entries.
+     * of its leaf's entries.
      */
     static final int LARGE_CELL_BYTES = 16 << 10;
 
     /** Cells are also stored outside the leaves if they are larger than this on average. */
     private static final int LARGE_AVERAGE_BYTES = 1 << 10;
+
+    /** Half of MapDB's default, because a lookup reads a whole leaf. */
+    private static final int MAX_NODE_ENTRIES = 16;
 
     /**
      * Size estimates for a new SSTable.
@@ -74,8 +77,9 @@ public final class SsTableWriter {
         this.number = number;
         this.filter = BlockedBloomFilter.forKeys(expected.entries());
         this.image = SsTableImage.create(disk, temporary(SsTable.fileOf(number)));
-        DB.TreeMapMaker<byte[], byte[]> maker =
-                image.db().treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY);
+        DB.TreeMapMaker<byte[], byte[]> maker = image.db()
+                .treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY)
+                .maxNodeSize(MAX_NODE_ENTRIES);
         this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker).createFromSink();
     }
 

@@ -123,7 +123,7 @@ class SsTableTest {
 
     /** The estimated cell size selects whether the rows are stored in the leaves. */
     @ParameterizedTest
-    @CsvSource({"1, 100", "24, 100", "25, 100", "2000, 100", "1, 20000", "2000, 20000"})
+    @CsvSource({"1, 100", "12, 100", "13, 100", "2000, 100", "1, 20000", "2000, 20000"})
     void findsEveryKeyAndNoneBetweenThem(int entries, int estimatedBytes, @TempDir Path folder) throws IOException {
         // Half of the keys share a slot, so that some are prefixes of their neighbours.
         List<Key> keys = IntStream.rangeClosed(0, 2 * entries)
@@ -136,7 +136,7 @@ class SsTableTest {
                     new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(entries, 100L * entries, estimatedBytes));
             for (int index = 1; index < keys.size(); index += 2) {
                 // The first leaf is too large for one MapDB record.
-                TypedValue value = TypedValue.string(new byte[index < 50 ? 5_000 : index % 300]);
+                TypedValue value = TypedValue.string(new byte[index < 50 ? 8_000 : index % 300]);
                 Cell cell = new Cell.Live(new Version(index, new NodeId(1, 2)), Cell.NEVER, value);
                 writer.add(new KeyedCell(keys.get(index), cell));
                 stored.put(keys.get(index), cell);
