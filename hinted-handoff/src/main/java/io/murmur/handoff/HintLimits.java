@@ -7,7 +7,8 @@ package io.murmur.handoff;
  * @param bytesPerTarget maximum size of the hint files for one node
  * @param totalBytes maximum size of all hint files; hints redirected after a ring change may exceed it temporarily
  * @param indexBytes approximate maximum heap size of the hint index
- * @param pendingBytes maximum bytes waiting to be written, half for large hints and half for small ones; a single hint may exceed it
+ * @param pendingBytes maximum bytes waiting to be written, half for large hints and half for small ones; a single hint
+ *     may exceed it
  * @param freeDiskFloor fraction of the disk, 0 to 1, that hints leave free for the node's replica data
  */
 public record HintLimits(

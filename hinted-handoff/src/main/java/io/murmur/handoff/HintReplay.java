@@ -219,7 +219,10 @@ final class HintReplay {
         }
     }
 
-    /** Returns the readable hints of a replayed file, starting at a byte offset. Returns null if the file cannot be opened now, for example for lack of file descriptors. Performs blocking I/O. */
+    /**
+     * Returns the readable hints of a replayed file, starting at a byte offset. Returns null if the file cannot be
+     * opened now, for example for lack of file descriptors. Performs blocking I/O.
+     */
     static @Nullable List<HintFormat.ParsedRecord> reread(Disk disk, String name, int from) {
         try {
             return content(readAll(disk, name), Objects.requireNonNull(HintFormat.Name.parse(name))).hints().stream()

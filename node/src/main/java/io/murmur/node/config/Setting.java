@@ -137,8 +137,8 @@ public enum Setting {
     MAX_BYTES(
             "max-bytes",
             "0",
-            "maximum total size of all caches on this node, for example 8GiB; above it, each cache"
-                    + " applies its eviction policy; 0 means no limit"),
+            "maximum total size of all caches on this node, for example 8GiB; above it, the largest"
+                    + " caches apply their eviction policies; 0 means no limit"),
     SECURITY(
             "security",
             "off",

@@ -30,12 +30,16 @@ final class NodeSearch implements Serializer<Long> {
     private static final int DIRECTORY = 8;
     private static final int FLAG_BITS = 4;
 
+    /** Exceeds the height of any tree. Only a corrupt link leads to more nodes. */
+    private static final int MAX_VISITS = 64;
+
     private static final int BUFFER_BYTES = 32 << 10;
     private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[BUFFER_BYTES]);
 
     private final BTreeMap<byte[], byte[]> tree;
     private final byte[] key;
     private byte @Nullable [] value;
+    private int visits;
 
     NodeSearch(BTreeMap<byte[], byte[]> tree, byte[] key) {
         this.tree = tree;
@@ -49,6 +53,7 @@ final class NodeSearch implements Serializer<Long> {
 
     /** Searches a node, and returns the next node to search, or {@link #NO_NODE}. Performs blocking I/O. */
     long visit(long node) {
+        check(++visits <= MAX_VISITS, "is part of a cycle");
         return read(node, this);
     }
 
@@ -68,9 +73,7 @@ final class NodeSearch implements Serializer<Long> {
         stored.readFully(node, 0, available);
         DataInput2.ByteArray in = new DataInput2.ByteArray(node);
         long next = search(in);
-        if (in.pos > available) {
-            throw new DBException.DataCorruption("a node of the B-tree is truncated");
-        }
+        check(in.pos <= available, "is truncated");
         return next;
     }
 
@@ -87,12 +90,13 @@ final class NodeSearch implements Serializer<Long> {
             return sibling;
         }
         int index = (header & LEFT_EDGE) == 0 ? position - 1 : position;
+        check(index >= 0, "starts after the searched key");
         if ((header & DIRECTORY) != 0) {
-            in.unpackLongSkip(Math.max(0, index));
+            in.unpackLongSkip(index);
             return in.unpackLong();
         }
         int values = keys - 2 + Integer.bitCount(header & (LEFT_EDGE | RIGHT_EDGE | LAST_KEY_HAS_VALUE));
-        if (found >= 0 && index >= 0 && index < values) {
+        if (found >= 0 && index < values) {
             value = readValue(in, values, index);
         }
         return NO_NODE;
@@ -124,12 +128,20 @@ final class NodeSearch implements Serializer<Long> {
         }
         checkCount(in, count);
         skip(in, index);
-        return Serializer.BYTE_ARRAY.deserialize(in, -1);
+        int length = in.unpackInt();
+        check(length <= in.internalByteArray().length, "has an oversized value");
+        byte[] bytes = new byte[length];
+        in.readFully(bytes);
+        return bytes;
     }
 
     private static void checkCount(DataInput2.ByteArray in, int expected) throws IOException {
-        if (in.unpackInt() != expected) {
-            throw new DBException.DataCorruption("a node of the B-tree has the wrong number of entries");
+        check(in.unpackInt() == expected, "has the wrong number of entries");
+    }
+
+    private static void check(boolean isValid, String problem) {
+        if (!isValid) {
+            throw new DBException.DataCorruption("a node of the B-tree " + problem);
         }
     }
 

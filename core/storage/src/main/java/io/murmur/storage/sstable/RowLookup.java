@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 
 /**
- * Finds single rows in the B-tree of an SSTable. {@link BTreeMap#get} would decode all keys and values of each node from
+ * Finds single rows in the B-tree of an SSTable. {@link BTreeMap#get} would decode all keys and values of each node
+ * from
  * the root down. This class skips the upper levels, and decodes only the row. Thread-safe.
  */
 final class RowLookup {

@@ -154,7 +154,8 @@ public final class SsTableSet {
     }
 
     /**
-     * Returns the key's newest cell in the candidates, or null. Searches all SSTables if a candidate has been replaced since. Performs blocking I/O.
+     * Returns the key's newest cell in the candidates, or null. Searches all SSTables if a candidate has been replaced
+     * since. Performs blocking I/O.
      *
      * @param candidates a result of {@link #candidates}
      */

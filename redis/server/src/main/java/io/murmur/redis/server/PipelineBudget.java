@@ -4,7 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the memory of the {@link CommandPipeline}s of all connections. Only whole units are counted, so a connection
- * that holds less than one unit never waits for others, and touches no shared state. One connection takes at most half of the budget. It can exceed that only with large requests and replies, which have their own budgets. Thread-safe.
+ * that holds less than one unit never waits for others, and touches no shared state. One connection takes at most half
+ * of the budget. It can exceed that only with large requests and replies, which have their own budgets. Thread-safe.
  */
 final class PipelineBudget {
 

@@ -279,7 +279,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     /**
-     * Handles a half-close by the client. If it closely follows the last command, as with {@code nc -N}, the commands still run, unless a {@link CommandBatch} has to delay them beyond a client timeout. After a longer wait the client has presumably timed out, so the connection is closed.
+     * Handles a half-close by the client. If it closely follows the last command, as with {@code nc -N}, the commands
+     * still run, unless a {@link CommandBatch} has to delay them beyond a client timeout. After a longer wait the
+     * client has presumably timed out, so the connection is closed.
      */
     private void onInputShutdown() {
         isInputShutDown = true;

@@ -24,8 +24,8 @@ public final class QueuedTransaction {
     /** Maximum number of watched keys per connection. */
     private static final int MAX_WATCHED_KEYS = 100_000;
 
-    /** The bytes per transaction that need no free budget, so that other clients cannot make a small one fail. */
-    private static final int GUARANTEED_BYTES = 32 << 10;
+    /** Transactions up to this size may double the budget, so that a large one cannot make them fail. */
+    private static final int SMALL_BYTES = 32 << 10;
 
     /** Limits the total size of the commands queued by all connections. Thread-safe. */
     public static final class QueueBudget {
@@ -36,8 +36,8 @@ public final class QueuedTransaction {
             this.maxBytes = maxBytes;
         }
 
-        private boolean tryReserve(long addedBytes, boolean isGuaranteed) {
-            if (bytes.addAndGet(addedBytes) <= maxBytes || isGuaranteed) {
+        private boolean tryReserve(long addedBytes, boolean isSmall) {
+            if (bytes.addAndGet(addedBytes) <= (isSmall ? 2 * maxBytes : maxBytes)) {
                 return true;
             }
             bytes.addAndGet(-addedBytes);
@@ -105,7 +105,7 @@ public final class QueuedTransaction {
             return reject("ERR the transaction exceeds " + sharedBudget.maxBytes
                     + " bytes; split it, or raise the node's memory");
         }
-        if (!sharedBudget.tryReserve(addedBytes, bytes + addedBytes <= GUARANTEED_BYTES)) {
+        if (!sharedBudget.tryReserve(addedBytes, bytes + addedBytes <= SMALL_BYTES)) {
             return reject("TRYAGAIN overloaded: open transactions exceed this node's memory limit; command not queued");
         }
         budget = sharedBudget;

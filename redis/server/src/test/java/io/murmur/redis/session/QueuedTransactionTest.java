@@ -22,11 +22,14 @@ class QueuedTransactionTest {
     }
 
     @Test
-    void otherTransactionsCannotMakeASmallOneFail() {
+    void smallTransactionsHaveALimitedReserve() {
         assertThat(queueInNewTransaction(99_000)).isEqualTo(new Reply.Simple("QUEUED"));
 
         assertThat(queueInNewTransaction(50_000)).asString().contains("TRYAGAIN");
-        assertThat(queueInNewTransaction(20_000)).isEqualTo(new Reply.Simple("QUEUED"));
+        for (int open = 0; open < 3; open++) {
+            assertThat(queueInNewTransaction(30_000)).isEqualTo(new Reply.Simple("QUEUED"));
+        }
+        assertThat(queueInNewTransaction(30_000)).asString().contains("TRYAGAIN");
     }
 
     @Test
