@@ -37,7 +37,7 @@ public final class QueuedTransaction {
         }
 
         private boolean tryReserve(long addedBytes, boolean isSmall) {
-            if (bytes.addAndGet(addedBytes) <= (isSmall ? 2 * maxBytes : maxBytes)) {
+            if (bytes.addAndGet(addedBytes) - maxBytes <= (isSmall ? maxBytes : 0)) {
                 return true;
             }
             bytes.addAndGet(-addedBytes);

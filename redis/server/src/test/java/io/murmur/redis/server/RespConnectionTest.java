@@ -547,7 +547,7 @@ class RespConnectionTest {
             send("set " + i + " " + value);
         }
         assertThat(started)
-                .hasSize((int) Math.ceilDiv(HeapShare.PIPELINES.of(server.host().heapBytes()), value.length()));
+                .hasSize((int) Math.ceilDiv(HeapShare.PIPELINES.of(server.host().heapBytes()) / 2, value.length()));
         assertThat(channel.config().isAutoRead()).isFalse();
 
         for (int i = 0; i < 400; i++) {
