@@ -40,7 +40,7 @@ class MemoryPlanTest {
         MemoryPlan plan = MemoryPlan.of(3 * GIB, 1, 100 << 20);
 
         assertThat(MemoryPlan.of(3 * GIB, 1).rowCacheBytes() - plan.rowCacheBytes())
-                .isEqualTo(6L * (100 - 64) << 20);
+                .isEqualTo((6L * (100 - 64)) << 20);
     }
 
     @Test

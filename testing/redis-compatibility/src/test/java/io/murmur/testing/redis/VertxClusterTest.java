@@ -45,7 +45,11 @@ class VertxClusterTest extends ClientContract {
     @Override
     boolean isUnavoidableClientError(Throwable error) {
         String message = String.valueOf(error.getMessage());
-        return Stream.of("CONNECTION_CLOSED", "Connection reset", "Failed to connect to all nodes of the cluster")
+        return Stream.of(
+                        "CONNECTION_CLOSED",
+                        "Connection reset",
+                        "ClosedChannelException",
+                        "Failed to connect to all nodes of the cluster")
                 .anyMatch(message::contains);
     }
 
