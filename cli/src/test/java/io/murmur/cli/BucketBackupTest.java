@@ -104,7 +104,7 @@ class BucketBackupTest {
         backup(0, "remove", url, "--backup", names.get(1));
         backup(0, "verify", url);
         backup(0, "remove", url, "--backup", names.get(2));
-        assertThat(bucket.keys("")).isEmpty();
+        assertThat(bucket.keys("")).singleElement().asString().startsWith("shop/cluster/");
     }
 
     @Test

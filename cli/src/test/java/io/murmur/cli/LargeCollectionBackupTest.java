@@ -169,6 +169,8 @@ class LargeCollectionBackupTest {
     @Test
     @Tag("soak")
     void restoresToPointInTimeFromBackupAndArchivedPages() throws Exception {
+        // Claims the location, as the command that runs an archiver would.
+        murmur("backup", "create", folder.toString(), "--grace=20000");
         ChangeArchive archive = new BackupRepository(folder).changes("default");
         Map<Instant, List<String>> states = new LinkedHashMap<>();
         List<String> warnings = new ArrayList<>();

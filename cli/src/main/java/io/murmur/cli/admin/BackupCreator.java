@@ -67,6 +67,7 @@ final class BackupCreator {
         if (!ClusterVersion.SUPPORTED.contains(version)) {
             throw new IOException(ClusterVersion.unsupported("the cluster", version, ClusterVersion.SUPPORTED));
         }
+        backups.claim(cluster.cluster(), ring);
         BackupOwners owners = BackupOwners.ofRing(ring);
         Function<Set<String>, Optional<String>> incompleteCache =
                 unavailable -> findCacheWithTooFewReplicas(owners, caches, cluster, unavailable);

@@ -47,6 +47,7 @@ final class BackupFollowCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         BackupRepository backups = folder.open();
+        backups.claim(node.cluster().cluster(), node.ring());
         try (MurmurClient client = node.client()) {
             List<String> caches = caches();
             while (true) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.CountingOutputStream;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.node.http.api.RingStatus;
 import io.murmur.storage.BackupSsTables;
 import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.sstable.SavedFile;
@@ -18,10 +19,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -32,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * A collection of backups in a local directory or an S3 bucket. {@code tables} holds the SSTable files, which backups
  * share; {@code backups} holds one manifest per backup; and {@code changes} holds the changes between backups. SSTables
  * are immutable, so each backup downloads only new files. All methods block.
+ *
+ * <p>A location belongs to one cluster, which a file in {@code cluster} identifies; see {@link #claim}.
  */
 public final class BackupRepository {
 
@@ -48,6 +54,8 @@ public final class BackupRepository {
     private static final String TABLES = "tables";
     private static final String MANIFESTS = "backups";
     private static final String CHANGES = "changes";
+    private static final String CLAIMS = "cluster";
+    private static final String CLAIM_SUFFIX = ".txt";
     private static final String SUFFIX = ".json";
     private static final String CHECKSUM = "crc32c";
     private static final String CACHE_PREFIX = "cache-";
@@ -120,6 +128,75 @@ public final class BackupRepository {
         return MANIFESTS + "/" + backup + SUFFIX;
     }
 
+    /**
+     * Reserves this location for a cluster, unless it belongs to that cluster already. Call it before adding a backup
+     * or archiving changes.
+     *
+     * @param cluster the cluster's name, which distinguishes a copy of a cluster from the original
+     * @throws IOException if the location may have the data of another cluster
+     */
+    public void claim(String cluster, RingStatus ring) throws IOException {
+        String identity = "cluster '" + cluster + "' " + ring.cluster();
+        byte[] content = (identity + "\n").getBytes(StandardCharsets.UTF_8);
+        // The file's name identifies the cluster, so that a backup needs no permission to read a bucket.
+        String claim = CLAIMS + "/" + UUID.nameUUIDFromBytes(content) + CLAIM_SUFFIX;
+        if (claims().isEmpty() && hasOnlyDataOf(cluster, ring)) {
+            store.write(claim, content);
+        }
+        // Of two clusters that claim the location concurrently, at least one finds the other's file.
+        if (!claims().equals(List.of(claim))) {
+            throw new IOException("nothing was saved or removed: " + store.locate("")
+                    + " appears to be used by a cluster other than " + identity
+                    + "; give this cluster a new directory or prefix. The existing backups can still be restored");
+        }
+    }
+
+    private List<String> claims() throws IOException {
+        return store.list(CLAIMS).stream()
+                .filter(name -> name.endsWith(CLAIM_SUFFIX))
+                .map(name -> CLAIMS + "/" + name)
+                .toList();
+    }
+
+    /** Returns whether an unclaimed location, as release 0.2.0 leaves it, certainly has no other cluster's data. */
+    private boolean hasOnlyDataOf(String cluster, RingStatus ring) throws IOException {
+        List<String> names = names();
+        return names.isEmpty() ? changes().isEmpty() : areFromCluster(names, cluster, BackupOwners.ofRing(ring));
+    }
+
+    /**
+     * Returns whether all backups have the cluster's name, and share a node with {@code owners} or with a later backup.
+     * A node id never appears in two clusters.
+     */
+    private boolean areFromCluster(List<String> names, String cluster, BackupOwners owners) throws IOException {
+        Set<String> knownNodes = new HashSet<>(owners.nodes());
+        for (String name : names.reversed()) {
+            Backup backup = read(name);
+            Set<String> nodes = backup.owners().nodes();
+            if (!backup.cluster().equals(cluster) || Collections.disjoint(knownNodes, nodes)) {
+                return false;
+            }
+            knownNodes.addAll(nodes);
+        }
+        return true;
+    }
+
+    /** Returns a backup that was selected as the latest, or throws if an earlier one may be from another cluster. */
+    private Backup requireUnambiguous(Backup latest) throws IOException {
+        if (claims().isEmpty() && !areFromCluster(namesBefore(latest), latest.cluster(), latest.owners())) {
+            throw new IOException(
+                    store.locate("") + " appears to have backups of several clusters; see ./murmur backup list,"
+                            + " and choose one with --backup");
+        }
+        return latest;
+    }
+
+    private List<String> namesBefore(Backup backup) throws IOException {
+        return names().stream()
+                .filter(name -> name.compareTo(backup.name()) < 0)
+                .toList();
+    }
+
     /** Returns the change archive of a cache, which may be empty. */
     public ChangeArchive changes(String cache) {
         return new ChangeArchive(store, CHANGES + "/" + CACHE_PREFIX + cache, cache);
@@ -136,13 +213,13 @@ public final class BackupRepository {
     /**
      * Returns the latest backup whose snapshots were complete at the given time.
      *
-     * @throws IOException if there is none
+     * @throws IOException if there is none, or the backups until then may be from several clusters
      */
     public Backup latestBefore(Instant time) throws IOException {
         for (String name : names().reversed()) {
             Backup backup = read(name);
             if (backup.isEntirelyBefore(time)) {
-                return backup;
+                return requireUnambiguous(backup);
             }
         }
         throw new IOException("there is no backup from before " + time + "; see ./murmur backup list");
@@ -159,7 +236,7 @@ public final class BackupRepository {
     /**
      * Reads the manifest of a backup.
      *
-     * @param name the backup's name, or null for the latest backup
+     * @param name the backup's name, or null for the latest backup, provided that all are from one cluster
      * @throws IOException if the backup does not exist, has an unsupported version, or its manifest is damaged
      */
     public Backup read(@Nullable String name) throws IOException {
@@ -167,11 +244,13 @@ public final class BackupRepository {
         if (names.isEmpty()) {
             throw new IOException("there is no backup in " + store.locate(""));
         }
-        if (name != null && !names.contains(name)) {
+        if (name == null) {
+            return requireUnambiguous(read(names.getLast()));
+        }
+        if (!names.contains(name)) {
             throw new IOException("there is no backup '" + name + "'; available backups: " + String.join(", ", names));
         }
-        String wanted = name == null ? names.get(names.size() - 1) : name;
-        String manifest = manifestFile(wanted);
+        String manifest = manifestFile(name);
         try {
             if (JSON.readTree(store.read(manifest)) instanceof ObjectNode json) {
                 JsonNode expectedChecksum = json.remove(CHECKSUM);
@@ -330,10 +409,8 @@ public final class BackupRepository {
      * @param earlierTables the result of {@link #tableNames} from before the new backup started; only these are deleted
      */
     public Pruned prune(Backup created, int keep, Set<String> earlierTables) throws IOException {
-        List<String> old = names().reversed().stream()
-                .filter(name -> name.compareTo(created.name()) < 0)
-                .skip(keep - 1L)
-                .toList();
+        List<String> old =
+                namesBefore(created).reversed().stream().skip(keep - 1L).toList();
         return new Pruned(old.size(), remove(old, earlierTables));
     }
 

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.murmur.cli.backup.Backup;
 import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.backup.TestBucket;
+import io.murmur.cli.common.Subcommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -80,10 +81,22 @@ class BackupCreateCommandTest {
         servers.values().forEach(HttpServer::start);
         // Use a long grace period unless a node hangs, so that no node is skipped for being slow.
         String grace = hanging.isEmpty() ? "600000" : "500";
-        return new CommandLine(new BackupCreateCommand(cleanupDelay))
+        return run(
+                new BackupCreateCommand(cleanupDelay),
+                location,
+                "--token",
+                "any",
+                "--http",
+                address("a"),
+                "--grace",
+                grace);
+    }
+
+    private int run(Subcommand command, String... arguments) {
+        return new CommandLine(command)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(out))
-                .execute(location, "--token", "any", "--http", address("a"), "--grace", grace);
+                .execute(arguments);
     }
 
     private String address(String name) {
@@ -192,7 +205,9 @@ class BackupCreateCommandTest {
 
         assertThat(create(bucket.url("shop"))).isEqualTo(1);
         assertThat(out.toString()).contains("backup failed");
-        assertThat(bucket.keys("")).isNotEmpty().allMatch(key -> key.matches("shop/tables/(a-.*|[bc]-.*mapdb)"));
+        assertThat(bucket.keys(""))
+                .isNotEmpty()
+                .allMatch(key -> key.matches("shop/(cluster/.*|tables/(a-.*|[bc]-.*mapdb))"));
     }
 
     @Test
@@ -228,5 +243,23 @@ class BackupCreateCommandTest {
 
         assertThat(new BackupRepository(folder).read(null).owners().isOwner("a", 0, 3))
                 .isTrue();
+    }
+
+    @Test
+    void anotherClusterNeitherAddsNorRemovesAnything() throws IOException {
+        assertThat(create()).as(out.toString()).isZero();
+        List<String> names = new BackupRepository(folder).names();
+        laterRing = "{'cluster': 'other', 'clusterVersion': 5, 'owners': [['a', 'b', 'c']]}";
+        String http = "--http=" + address("a");
+
+        assertThat(run(new BackupCreateCommand(), folder.toString(), http, "--token=any", "--keep=1"))
+                .isEqualTo(1);
+        assertThat(run(new BackupFollowCommand(), folder.toString(), http, "--token=any"))
+                .isEqualTo(1);
+
+        assertThat(out.toString().lines())
+                .filteredOn(line -> line.contains("used by a cluster other than"))
+                .hasSize(2);
+        assertThat(new BackupRepository(folder).names()).isEqualTo(names);
     }
 }

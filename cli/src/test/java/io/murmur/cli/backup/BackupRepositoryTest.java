@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.node.http.api.RingStatus;
 import io.murmur.storage.sstable.SavedFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -161,5 +162,68 @@ class BackupRepositoryTest {
         assertThat(backups.names()).containsExactly(created.name(), finished.name());
         assertThat(backups.tableNames())
                 .containsExactlyInAnyOrder("node-00000000-2", "node-00000000-3", "node-00000000-running");
+    }
+
+    private static RingStatus ring(String clusterId, String... nodes) {
+        return new RingStatus(
+                clusterId, 1, 5, 1, 3, List.of(), null, List.of(), List.of(), List.of(List.of(nodes)), List.of());
+    }
+
+    /** Stores an empty backup without claiming the location, as release 0.2.0 does. */
+    private String storeFrom(int second, String... nodes) throws IOException {
+        String name = Backup.nameAt(Instant.ofEpochSecond(second));
+        BackupOwners owners = BackupOwners.ofRing(ring("", nodes));
+        new BackupRepository(folder).write(new Backup(name, "murmur", 5, List.of(), List.of(), owners, Duration.ZERO));
+        return name;
+    }
+
+    private void assertClaimFails(String cluster, RingStatus ring) {
+        assertThatThrownBy(() -> new BackupRepository(folder).claim(cluster, ring))
+                .hasMessageContaining("used by a cluster other than");
+    }
+
+    @Test
+    void claimOutlastsAllNodesAndExcludesOtherClustersAndCopies() throws IOException {
+        BackupRepository backups = new BackupRepository(folder);
+        backups.claim("murmur", ring("1", "a"));
+        assertClaimFails("murmur", ring("2", "x"));
+        assertClaimFails("copy", ring("1", "a"));
+        storeFrom(1, "a");
+
+        backups.claim("murmur", ring("1", "b"));
+        String latest = storeFrom(2, "b");
+
+        assertThat(backups.read(null).name()).isEqualTo(latest);
+    }
+
+    @Test
+    void unclaimedBackupsBelongToClusterThatSharesTheirNodes() throws IOException {
+        storeFrom(1, "a", "b");
+        storeFrom(2, "b", "c");
+
+        assertClaimFails("murmur", ring("2", "x"));
+        assertClaimFails("copy", ring("1", "c", "d"));
+        new BackupRepository(folder).claim("murmur", ring("1", "c", "d"));
+    }
+
+    @Test
+    void backupsOfSeveralClustersCanOnlyBeReadByName() throws IOException {
+        BackupRepository backups = new BackupRepository(folder);
+        String real = storeFrom(1, "a");
+        storeFrom(3, "x");
+
+        assertClaimFails("murmur", ring("1", "a"));
+        assertClaimFails("murmur", ring("2", "x"));
+        assertThatThrownBy(() -> backups.read(null)).hasMessageContaining("several clusters");
+        assertThatThrownBy(() -> backups.latestBefore(Instant.ofEpochSecond(4)))
+                .hasMessageContaining("several clusters");
+        assertThat(backups.latestBefore(Instant.ofEpochSecond(2))).isEqualTo(backups.read(real));
+    }
+
+    @Test
+    void archiveOfUnknownClusterCannotBeClaimed() throws IOException {
+        new FolderStore(folder).write("changes/cache-default/000000000001-1-0-all.gz", new byte[2]);
+
+        assertClaimFails("murmur", ring("1", "a"));
     }
 }
