@@ -112,7 +112,10 @@ class OperatorTest {
             assertThat(out.toString()).startsWith("'d' moves to zone attic, weight 2 (ring epoch ");
             assertThat(Objects.requireNonNull(ring(a).member(d.self())).zone()).isEqualTo("attic");
 
-            assertThat(runCli(a, "leave", "d")).isZero();
+            assertThat(runCli(a, "leave", "d")).isEqualTo(1);
+            assertThat(err.toString())
+                    .contains("nothing was changed", "no quorum for 16 of 16 partitions of caches 'default'");
+            assertThat(runCli(a, "leave", "d", "--accept-risk")).isZero();
             assertThat(out.toString()).contains("'d' leaves (ring epoch ").contains("done in ");
             assertThat(ring(a).members()).hasSize(2);
             Await.until(
@@ -168,7 +171,8 @@ class OperatorTest {
                     .isEqualTo(1);
             assertThat(err.toString()).contains("use 'leave', which preserves its data, or force the removal with");
 
-            assertThat(runCli(a, "remove", "c", "--even-if-alive")).isZero();
+            assertThat(runCli(a, "remove", "c", "--even-if-alive", "--accept-risk"))
+                    .isZero();
 
             assertThat(out.toString()).contains("'c' is removed (ring epoch ");
             assertThat(ring(a).members()).hasSize(2);

@@ -47,7 +47,7 @@ class RejoinTest {
     }
 
     private static void change(Node node, String change, String name) throws IOException {
-        String body = "{\"change\": \"" + change + "\", \"node\": \"" + name + "\"}";
+        String body = "{\"change\": \"" + change + "\", \"node\": \"" + name + "\", \"acceptRisk\": true}";
         HttpResponse<String> response = Http.post(node, "/ring/changes", body, "application/json");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(202);
     }

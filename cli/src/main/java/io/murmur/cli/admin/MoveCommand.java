@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 public final class MoveCommand extends Subcommand {
 
     @Mixin
-    private RingChangeOptions options = new RingChangeOptions();
+    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
     private String node = "";

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 public final class RemoveCommand extends Subcommand {
 
     @Mixin
-    private RingChangeOptions options = new RingChangeOptions();
+    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
 
     @Parameters(paramLabel = "NODE", description = "the name of the member, or its id")
     private String node = "";

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 public final class ReplaceCommand extends Subcommand {
 
     @Mixin
-    private RingChangeOptions options = new RingChangeOptions();
+    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
 
     @Parameters(paramLabel = "DEAD", description = "the name of the dead member, or its id")
     private String dead = "";

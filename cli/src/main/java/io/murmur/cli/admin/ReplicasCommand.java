@@ -18,11 +18,11 @@ import picocli.CommandLine.Parameters;
             "All members must be up. Requests are served while data is copied. Caches that have the cluster's factor"
                     + " change with it. Other caches keep their factor, unless it exceeds the new one."
         },
-        footer = {"", "Example: ./murmur replicas 2 --cache sessions"})
+        footer = {"", "Example: ./murmur replicas 3 --cache sessions"})
 public final class ReplicasCommand extends Subcommand {
 
     @Mixin
-    private RingChangeOptions options = new RingChangeOptions();
+    private RingChangeOptions.Checked options = new RingChangeOptions.Checked();
 
     @Parameters(paramLabel = "N", description = "number of replicas in each region, 1 to 16")
     private int replicas;

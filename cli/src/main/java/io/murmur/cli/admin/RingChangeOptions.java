@@ -8,10 +8,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * Shared options and logic of the commands that change the ring: submits the change and shows its progress. The exit
+ * Shared options and logic of the commands that change the ring: shows the progress of the change. The exit
  * code is 1 if the change is aborted.
  */
-final class RingChangeOptions {
+class RingChangeOptions {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
@@ -20,10 +20,6 @@ final class RingChangeOptions {
             names = "--no-wait",
             description = "return once the change has started; use ./murmur watch to see its progress")
     private boolean noWait;
-
-    int run(ObjectNode change, PrintWriter out) throws IOException, InterruptedException {
-        return follow(node.change(change), out);
-    }
 
     AdminHttpClient node() {
         return node;
@@ -34,5 +30,20 @@ final class RingChangeOptions {
         out.printf("%s (ring epoch %d)%n", started.change().what(), started.epoch());
         out.flush();
         return noWait || new RingChangeProgress(node, out).awaitCompletion(started.change(), started.epoch()) ? 0 : 1;
+    }
+
+    /** Adds the option of the commands whose change the node checks for risks. */
+    static final class Checked extends RingChangeOptions {
+        @Option(
+                names = "--accept-risk",
+                description = "proceed even if the change loses data, must wait for a dead node, or leaves the cluster"
+                        + " unable to tolerate the failure of a node, zone or region")
+        private boolean acceptsRisk;
+
+        /** Submits a change, shows its progress, and returns the exit code. */
+        int run(ObjectNode change, PrintWriter out) throws IOException, InterruptedException {
+            // Nodes of release 0.2.0 reject the field, even if it is false.
+            return follow(node().change(acceptsRisk ? change.put("acceptRisk", true) : change), out);
+        }
     }
 }

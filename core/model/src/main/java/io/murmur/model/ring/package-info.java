@@ -8,7 +8,8 @@
  *       partitions a node owns, {@code PartitionAssignment} which ones, and {@code OwnerOrdering} the order of the
  *       owners.
  *   <li>{@link RingChange}, {@link RingSteps}, {@link Transition}: how membership changes while the cluster serves
- *       requests. {@link Voters}: the members that decide on the next ring.
+ *       requests. {@link Voters}: the members that decide on the next ring. {@link RingChangeRisks}: what a change
+ *       would cost.
  *   <li>{@link CacheChange}, {@link CacheSteps}: how caches are created, altered and dropped. {@link Caches}: the
  *       caches that a node currently knows.
  * </ul>

@@ -103,23 +103,23 @@ final class ClusterEndpoints implements HttpEndpointGroup {
 
     private void change(EndpointRequest request, HttpResponder responder) {
         responder.respondAsync(node.engine()
-                .queryCluster(view -> {
-                    try {
-                        return change(view, request.text());
-                    } catch (HttpStatusException e) {
-                        return CompletableFuture.completedFuture(e.response());
-                    }
-                })
-                .thenCompose(response -> response));
+                .queryCluster(view -> view)
+                .thenComposeAsync(view -> change(view, request.text()), node.httpWorker()));
     }
 
-    /** Validates and submits a ring change. Runs on the control loop. */
-    private CompletableFuture<Response> change(ClusterView view, String body) throws HttpStatusException {
+    /** Validates and submits a ring change. Runs on the worker thread. */
+    private CompletableFuture<Response> change(ClusterView view, String body) {
         Ring before = view.ring();
-        if (before == null) {
-            throw HttpStatusException.unavailable("this node has no ring yet; send the request to a cluster member");
+        RingChange change;
+        try {
+            if (before == null) {
+                throw HttpStatusException.unavailable(
+                        "this node has no ring yet; send the request to a cluster member");
+            }
+            change = RingChangeRequest.read(body, view, before);
+        } catch (HttpStatusException e) {
+            return CompletableFuture.completedFuture(e.response());
         }
-        RingChange change = RingChangeRequest.read(body, view, before);
         CompletableFuture<Response> response = new CompletableFuture<>();
         node.engine().change(change, (ring, rejection) -> {
             if (rejection != null) {

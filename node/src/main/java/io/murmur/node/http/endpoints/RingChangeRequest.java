@@ -8,8 +8,11 @@ import io.murmur.gossip.LivenessState;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingChangeRisks;
+import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import io.murmur.node.http.HttpStatusException;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * are remove (with {@code evenIfAlive}), replace (with {@code by}), move (with {@code zone}, {@code weight}),
  * replicas (with {@code replicas}, {@code cache}) and abort.
  * A node is identified by its name, id or id prefix. Parsing is strict, because a misinterpreted request would move
- * data.
+ * data. A change with {@link RingChangeRisks} needs {@code acceptRisk}.
  */
 final class RingChangeRequest {
 
     private static final int MAX_LISTED_NAMES = 8;
+    private static final String ACCEPT_RISK = "acceptRisk";
 
     private final JsonNode body;
     private final String kind;
@@ -40,10 +44,25 @@ final class RingChangeRequest {
         this.ring = ring;
     }
 
-    /** Parses and validates a request against {@code ring}, the view's current ring. */
+    /** Parses and validates a request against {@code ring}, the view's ring. Do not call it on an event loop. */
     static RingChange read(String json, ClusterView view, Ring ring) throws HttpStatusException {
         JsonNode body = StrictJson.readObject(json, "such as {\"change\": \"leave\", \"node\": \"b\"}");
-        return new RingChangeRequest(body, view, ring).change();
+        RingChangeRequest request = new RingChangeRequest(body, view, ring);
+        RingChange change = request.change();
+        List<String> risks = request.flag(ACCEPT_RISK) ? List.of() : request.risks(change);
+        if (!risks.isEmpty()) {
+            String reason = String.join("; ", risks) + ". To proceed anyway, add --accept-risk (\"acceptRisk\": true)";
+            throw new HttpStatusException(HttpResponseStatus.CONFLICT, "nothing was changed: " + reason);
+        }
+        return change;
+    }
+
+    private List<String> risks(RingChange change) throws HttpStatusException {
+        try {
+            return RingChangeRisks.of(ring, change, view::isDead);
+        } catch (RingSteps.Refused e) {
+            throw new HttpStatusException(HttpResponseStatus.CONFLICT, String.valueOf(e.getMessage()));
+        }
     }
 
     private RingChange change() throws HttpStatusException {
@@ -74,12 +93,9 @@ final class RingChangeRequest {
     private RingChange remove() throws HttpStatusException {
         allowFields("node", "evenIfAlive");
         Member member = member();
-        JsonNode force = body.path("evenIfAlive");
-        if (!force.isMissingNode() && !force.isBoolean()) {
-            throw HttpStatusException.badRequest("\"evenIfAlive\" must be true or false");
-        }
+        boolean evenIfAlive = flag("evenIfAlive");
         String reason = reasonNotDead(member);
-        if (reason != null && !force.asBoolean()) {
+        if (reason != null && !evenIfAlive) {
             throw HttpStatusException.badRequest(
                     reason + ": use 'leave', which preserves its data, or force the removal with --even-if-alive"
                             + " (\"evenIfAlive\": true)");
@@ -135,9 +151,18 @@ final class RingChangeRequest {
         return new RingChange.Abort(transition.change().subject());
     }
 
-    /** Rejects the request if it has a field other than {@code change} and the given ones, since that may be a typo. */
+    /** Rejects the request if it has a field other than the common and the given ones, since that may be a typo. */
     private void allowFields(String... fields) throws HttpStatusException {
-        StrictJson.allowFields(body.<ObjectNode>deepCopy().without("change"), "'" + kind + "'", fields);
+        StrictJson.allowFields(
+                body.<ObjectNode>deepCopy().without(List.of("change", ACCEPT_RISK)), "'" + kind + "'", fields);
+    }
+
+    private boolean flag(String field) throws HttpStatusException {
+        JsonNode value = body.path(field);
+        if (!value.isMissingNode() && !value.isBoolean()) {
+            throw HttpStatusException.badRequest("\"" + field + "\" must be true or false");
+        }
+        return value.asBoolean();
     }
 
     private String text(String field, String meaning) throws HttpStatusException {

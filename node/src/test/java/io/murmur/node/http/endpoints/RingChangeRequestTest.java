@@ -44,13 +44,15 @@ class RingChangeRequestTest {
 
     @Test
     void unseenMemberIsDeadAfterTimeout() throws HttpStatusException {
-        assertThat(read("{\"change\": \"remove\", \"node\": \"b\"}", Duration.ofSeconds(30)))
+        assertThat(read("{\"change\": \"remove\", \"node\": \"b\", \"acceptRisk\": true}", Duration.ofSeconds(30)))
                 .isEqualTo(new RingChange.Remove(B.id()));
     }
 
     @Test
     void evenIfAliveForcesRemoval() throws HttpStatusException {
-        assertThat(read("{\"change\": \"remove\", \"node\": \"b\", \"evenIfAlive\": true}", Duration.ZERO))
+        assertThat(read(
+                        "{\"change\": \"remove\", \"node\": \"b\", \"evenIfAlive\": true, \"acceptRisk\": true}",
+                        Duration.ZERO))
                 .isEqualTo(new RingChange.Remove(B.id()));
     }
 }

@@ -110,7 +110,8 @@ final class Nodes extends NodeProcesses {
                         URI.create("http://" + host(0) + ":" + httpPort(0) + "/ring/changes"))
                 .header("Content-Type", "application/json")
                 .header("Authorization", "Bearer " + httpToken(0))
-                .POST(HttpRequest.BodyPublishers.ofString("{\"change\": \"leave\", \"node\": \"" + name(node) + "\"}"))
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"change\": \"leave\", \"node\": \"" + name(node) + "\", \"acceptRisk\": true}"))
                 .build();
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
