@@ -301,8 +301,15 @@ public final class ReplicaStore implements AutoCloseable {
      * not affect them. Thread-safe.
      *
      * @param folder an empty directory on the same file system as the data
+     * @return the files; fails if the store has {@link #damage}, because they would lack acknowledged writes
      */
     public CompletableFuture<List<SavedFile>> snapshot(Path folder) {
+        try {
+            // A rebuild that ends after the flush leaves its data in the memtables.
+            requireUndamaged();
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
         CompletableFuture<List<SavedFile>> saved = new CompletableFuture<>();
         AtomicInteger pendingShards = new AtomicInteger(shards.size());
         for (int index = 0; index < shards.size(); index++) {
@@ -324,11 +331,20 @@ public final class ReplicaStore implements AutoCloseable {
             return;
         }
         try {
-            saved.complete(tables.link(folder));
+            List<SavedFile> files = tables.link(folder);
+            requireUndamaged();
+            saved.complete(files);
         } catch (IOException | RuntimeException e) {
             saved.completeExceptionally(e);
         } finally {
             jobs.finish();
+        }
+    }
+
+    private void requireUndamaged() throws IOException {
+        List<String> damage = damage();
+        if (!damage.isEmpty()) {
+            throw new IOException("a snapshot would be incomplete: " + damage.getFirst());
         }
     }
 

@@ -12,6 +12,7 @@ import io.murmur.model.Durability;
 import io.murmur.storage.log.LogOffsets;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,6 +216,17 @@ class FaultTest {
 
         assertThat(bench.store.damage()).hasSize(1).first().asString().contains(table);
         assertThat(faultOf(bench.read(key(1)))).isEqualTo(StorageFault.DAMAGED);
+    }
+
+    @Test
+    void rejectsSnapshotWhileDataIsMissing() throws IOException {
+        bench.fill(100, 100);
+        String table = bench.files("tables", ".mapdb").get(0);
+        bench.disk.flipBit(table, bench.size(table) / 2, 5);
+        bench.powerCut();
+
+        assertThat(bench.store.snapshot(Path.of("snapshot")).exceptionNow())
+                .hasMessageContainingAll("would be incomplete", table);
     }
 
     @Test
