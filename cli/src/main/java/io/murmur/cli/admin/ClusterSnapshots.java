@@ -74,10 +74,11 @@ final class ClusterSnapshots implements AutoCloseable {
      */
     List<Snapshot> create(ClusterStatus cluster) throws InterruptedException {
         // Preliminary snapshots flush the memtables and detect unreachable nodes, which keeps the pause short.
-        started = runInParallel(cluster.participants(), member -> member, late -> false, member -> {
-            String address = node.addressOf(cluster, member);
-            return new Snapshot(member, address, node.createSnapshot(address));
-        });
+        started = runInParallel(
+                cluster.participants(),
+                member -> member,
+                late -> false,
+                member -> start(member, node.addressOf(cluster, member)));
         long pausedNanos = System.nanoTime();
         List<Snapshot> paused = broadcast(started, "pause", isCompleteWithout);
         List<Snapshot> renewed = runInParallel(
@@ -89,6 +90,16 @@ final class ClusterSnapshots implements AutoCloseable {
         broadcast(paused, "resume", isCompleteWithout);
         pause = Duration.ofNanos(System.nanoTime() - pausedNanos);
         return renewed.stream().filter(this::isIncluded).toList();
+    }
+
+    /** Takes a member's first snapshot. Fails if another node has its address, such as an empty successor. */
+    private Snapshot start(NodeStatus member, String address) throws IOException, InterruptedException {
+        SnapshotFiles response = node.createSnapshot(address);
+        if (!response.nodeId().isEmpty() && !response.nodeId().equals(member.id())) {
+            node.runSnapshotStep(address, response.id(), "end");
+            throw new IOException(address + " now belongs to another node, " + response.nodeId());
+        }
+        return new Snapshot(member, address, response);
     }
 
     /** Returns whether the snapshot's node is still part of the backup. */

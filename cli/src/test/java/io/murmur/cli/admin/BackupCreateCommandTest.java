@@ -61,6 +61,7 @@ class BackupCreateCommandTest {
     private volatile boolean needsAAndC;
 
     private volatile String laterRing = "{'epoch': 2, 'owners': [['d', 'e', 'f']]}";
+    private volatile Map<String, String> nodeIds = Map.of();
     private Duration cleanupDelay = Duration.ofDays(1);
 
     @AfterEach
@@ -121,7 +122,9 @@ class BackupCreateCommandTest {
                         : needsAAndC
                                 ? "{'clusterVersion': 5, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
                                 : "{'clusterVersion': 5, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
-            case "snapshots", "renew" -> "{'id': '1', 'files': [" + file("1.mapdb") + ", " + file("1.facts") + "]}";
+            case "snapshots", "renew" ->
+                "{'id': '1', 'nodeId': '" + nodeIds.getOrDefault(name, "") + "', 'files': [" + file("1.mapdb") + ", "
+                        + file("1.facts") + "]}";
             case "1.mapdb", "1.facts" ->
                 !exchange.getRequestURI().getQuery().equals("from=0")
                         ? ""
@@ -178,6 +181,14 @@ class BackupCreateCommandTest {
 
         assertBackupSkipsB("no room");
         assertThat(requests).contains("b resume", "b end");
+    }
+
+    @Test
+    void skipsMemberWhoseAddressBelongsToAnotherNode() throws IOException {
+        nodeIds = Map.of("a", "a", "b", "successor");
+
+        assertBackupSkipsB("now belongs to another node, successor");
+        assertThat(requests).contains("b end").doesNotContain("b pause");
     }
 
     @Test

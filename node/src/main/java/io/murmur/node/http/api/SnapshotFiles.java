@@ -1,10 +1,17 @@
 package io.murmur.node.http.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.murmur.storage.sstable.SavedFile;
 import java.util.List;
 
-/** The response of {@code POST /snapshots}. */
-public record SnapshotFiles(String id, List<TableFile> files) {
+/**
+ * The response of {@code POST /snapshots}.
+ *
+ * @param nodeId the id of the responding node; empty if it runs release 0.2.0
+ */
+public record SnapshotFiles(
+        String id, @JsonInclude(Include.NON_EMPTY) String nodeId, List<TableFile> files) {
 
     /** An SSTable file with its unsigned checksum. Backup manifests also contain it. */
     public record TableFile(String name, long bytes, long crc32c) {

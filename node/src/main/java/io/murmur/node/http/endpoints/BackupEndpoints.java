@@ -2,6 +2,7 @@ package io.murmur.node.http.endpoints;
 
 import com.google.common.collect.Lists;
 import io.murmur.engine.EngineShard;
+import io.murmur.model.NodeId;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.HttpResponder;
@@ -28,12 +29,14 @@ final class BackupEndpoints implements HttpEndpointGroup {
     /** Transactions resume after this time, even if the backup process died during the pause. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
+    private final NodeId self;
     private final List<EngineShard> shards;
     private final Snapshots snapshots;
     private final Executor httpWorker;
 
     BackupEndpoints(NodeView node) {
         this.snapshots = new Snapshots(node.store(), node.configuration().data(), node.clock()::monotonicNanos);
+        this.self = node.self();
         this.shards = node.shards();
         this.httpWorker = node.httpWorker();
         node.httpLoop()
@@ -91,7 +94,7 @@ final class BackupEndpoints implements HttpEndpointGroup {
     }
 
     private void create(EndpointRequest request, HttpResponder responder) {
-        runOnWorker(responder, () -> snapshots.create().thenApply(BackupEndpoints::snapshotResult));
+        runOnWorker(responder, () -> snapshots.create().thenApply(this::snapshotResult));
     }
 
     private CompletableFuture<Response> pause(String id) {
@@ -107,7 +110,7 @@ final class BackupEndpoints implements HttpEndpointGroup {
     }
 
     private CompletableFuture<Response> renew(String id) throws IOException {
-        return snapshots.renew(id).thenApply(BackupEndpoints::snapshotResult);
+        return snapshots.renew(id).thenApply(this::snapshotResult);
     }
 
     private CompletableFuture<Response> resume(String id) {
@@ -123,9 +126,9 @@ final class BackupEndpoints implements HttpEndpointGroup {
                         : Response.json(Map.of("resumed", id)));
     }
 
-    private static Response snapshotResult(Snapshots.SnapshotInfo snapshot) {
-        return Response.json(
-                new SnapshotFiles(snapshot.id(), Lists.transform(snapshot.files(), SnapshotFiles.TableFile::of)));
+    private Response snapshotResult(Snapshots.SnapshotInfo snapshot) {
+        return Response.json(new SnapshotFiles(
+                snapshot.id(), self.toString(), Lists.transform(snapshot.files(), SnapshotFiles.TableFile::of)));
     }
 
     private void end(EndpointRequest request, HttpResponder responder) {
