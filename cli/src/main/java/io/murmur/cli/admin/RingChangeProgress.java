@@ -34,24 +34,57 @@ final class RingChangeProgress {
         ProgressBar bar = new ProgressBar(out);
         long delayMillis = FIRST_DELAY_MILLIS;
         ClusterStatus status = poll();
-        while (status.change() != null && change.isSame(status.change().change())) {
+        boolean wasRunning = false;
+        // Behind a load balancer, a node that does not know of the change yet may answer.
+        while (status.epoch() < startEpoch || isRunning(change, status)) {
+            wasRunning |= isRunning(change, status);
             String left = estimate.left(status.done(), status.total(), System.nanoTime());
             bar.show(status.done(), status.total(), details(status, left));
             TimeUnit.MILLISECONDS.sleep(delayMillis);
             delayMillis = Math.min(2 * delayMillis, bar.isTerminal() ? 200 : 1000);
             status = poll();
         }
-        ChangeStatus.Ended last = status.lastChange();
-        boolean isAborted = last != null && last.change().isSame(change) && last.epoch() > startEpoch && !last.done();
         bar.erase();
+        boolean isDone = isDone(change, startEpoch, status, wasRunning);
         out.printf(
                 Locale.ROOT,
                 "%s %.1f s; ring epoch %d%n",
-                isAborted ? "aborted after" : "done in",
+                isDone ? "done in" : "aborted after",
                 estimate.seconds(System.nanoTime()),
                 status.epoch());
         out.flush();
-        return !isAborted;
+        return isDone;
+    }
+
+    private static boolean isRunning(ChangeStatus change, ClusterStatus status) {
+        return status.change() != null && change.isSame(status.change().change());
+    }
+
+    /**
+     * Returns whether a change that has ended was completed. A node remembers only the last outcome since its start,
+     * and none for a change that moved no data.
+     *
+     * @throws IOException if the outcome is unknown
+     */
+    static boolean isDone(ChangeStatus change, long startEpoch, ClusterStatus status, boolean wasRunning)
+            throws IOException {
+        ChangeStatus.Ended last = status.lastChange();
+        if (last != null && last.change().isSame(change) && last.epoch() > startEpoch) {
+            return last.done();
+        }
+        boolean isInRing =
+                status.participants().stream().anyMatch(member -> member.id().equals(change.subject()));
+        return switch (change.kind()) {
+            case "Join", "Replace" -> isInRing;
+            case "Leave", "Remove" -> !isInRing;
+            default -> {
+                if (wasRunning) {
+                    throw new IOException(
+                            "the ring change has ended, but may have been aborted; check with ./murmur ring");
+                }
+                yield true;
+            }
+        };
     }
 
     private ClusterStatus poll() throws IOException, InterruptedException {

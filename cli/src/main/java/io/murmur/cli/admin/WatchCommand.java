@@ -26,6 +26,9 @@ public final class WatchCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
         ClusterStatus status = node.cluster();
+        if (status.epoch() == 0) {
+            throw new IOException("'" + status.node() + "' has no ring yet; specify a member with --http");
+        }
         ChangeStatus.Running running = status.change();
         if (running == null) {
             out.printf("no ring change is in progress; ring epoch %d%n", status.epoch());
