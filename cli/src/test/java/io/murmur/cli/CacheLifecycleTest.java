@@ -195,7 +195,7 @@ class CacheLifecycleTest {
 
             assertThat(run("cache", "clear", "default", "--prefix", "user:42:")).isEqualTo("0: 50 keys deleted\n");
 
-            assertThat(run("cache", "clear", "murmur.functions", "--prefix", ""))
+            assertThat(run("cache", "clear", "murmur.functions", "--prefix", "x"))
                     .doesNotStartWith("0")
                     .contains("there is no cache 'murmur.functions'");
             assertThat(run("cache", "set", "murmur.functions", "--ttl", "1m"))

@@ -49,6 +49,9 @@ record CacheRequest(
             }
             if (change == Change.CLEAR && name.equals("prefix")) {
                 prefix = text(body, name);
+                if (prefix.isEmpty()) {
+                    throw HttpStatusException.badRequest("the prefix is empty; to delete all keys, omit it");
+                }
             } else if (change == Change.CREATE || change == Change.SET) {
                 settings.add(name + "=" + setting(name, field.getValue()));
             } else {

@@ -25,6 +25,12 @@ class CacheRequestTest {
         assertThat(read("'change': 'clear', 'cache': 'x'").prefix()).isNull();
     }
 
+    @Test
+    void rejectsEmptyPrefix() {
+        assertThatThrownBy(() -> read("'change': 'clear', 'cache': 'x', 'prefix': ''"))
+                .hasMessageContaining("the prefix is empty");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             'change': 'clear', 'cache': 'x', 'prefix': null   | "prefix" is null: expected a string
