@@ -241,7 +241,9 @@ public final class ClusterCommands implements CommandGroup {
                 .sum();
         int assigned = topology.ring() == null ? 0 : Slots.COUNT;
         Map<String, Object> lines = new LinkedHashMap<>();
-        lines.put("cluster_state", served == Slots.COUNT ? "ok" : "fail");
+        // As in Redis, the minority side of a partition fails, although it may have a replica of each slot.
+        boolean isUp = served == Slots.COUNT && topology.withinLocalRegion().isAtLeastHalfAlive();
+        lines.put("cluster_state", isUp ? "ok" : "fail");
         lines.put("cluster_slots_assigned", assigned);
         lines.put("cluster_slots_ok", served);
         lines.put("cluster_slots_pfail", 0);

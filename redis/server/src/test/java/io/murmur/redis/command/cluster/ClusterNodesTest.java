@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests which nodes CLUSTER NODES lists while nodes start and stop. */
+/** Tests what CLUSTER NODES and CLUSTER INFO report while nodes start and stop. */
 @Timeout(60)
 class ClusterNodesTest {
 
@@ -35,12 +35,16 @@ class ClusterNodesTest {
     }
 
     private Reply nodes(RedisTopology topology) throws Exception {
+        return run("NODES", topology);
+    }
+
+    private Reply run(String subcommand, RedisTopology topology) throws Exception {
         ClusterCommands commands = new ClusterCommands(
                 () -> CompletableFuture.completedFuture(topology),
                 (cache, slot, each) -> CompletableFuture.completedFuture(true));
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         CommandRequest request = new CommandRequest(
-                new byte[][] {"CLUSTER".getBytes(StandardCharsets.UTF_8), "NODES".getBytes(StandardCharsets.UTF_8)});
+                new byte[][] {"CLUSTER".getBytes(StandardCharsets.UTF_8), subcommand.getBytes(StandardCharsets.UTF_8)});
         Command command = CommandGroups.resolve(commands, request);
         ClientSession session = new ClientSession(1, loop, CacheSettings.named("test"), new StubConnection());
         loop.execute(
@@ -85,5 +89,11 @@ class ClusterNodesTest {
         assertThat(nodes(SlotMapTest.topology(3, 3)))
                 .isInstanceOfSatisfying(
                         Reply.Failed.class, failed -> assertThat(failed.text()).startsWith("CLUSTERDOWN "));
+    }
+
+    @Test
+    void stateIsFailInMinority() throws Exception {
+        assertThat(run("INFO", SlotMapTest.topology(3, 1)).toString()).contains("cluster_state:ok");
+        assertThat(run("INFO", SlotMapTest.topology(3, 2)).toString()).contains("cluster_state:fail");
     }
 }
