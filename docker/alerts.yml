@@ -44,6 +44,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reaches no majority of the voters"
           runbook: docs/guides/alerts.md#murmurringquorumlost
+      - alert: MurmurOtherCluster
+        expr: increase(murmur_strangers_refused_total[3m]) > 0
+        for: 4m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is in contact with another cluster"
+          runbook: docs/guides/alerts.md#murmurothercluster
       - alert: MurmurRequestsFailing
         expr: >-
           sum without (reason) (rate(murmur_request_failures_total{reason!~"bad-request|forbidden|stale-ring"}[5m]))

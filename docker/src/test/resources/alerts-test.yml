@@ -51,6 +51,14 @@ tests:
         exp_samples: [{labels: '{}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'murmur_strangers_refused_total', values: 0x9 100+100x200}
+    promql_expr_test:
+      - {eval_time: 9m, expr: 'ALERTS{alertname="MurmurOtherCluster"}', exp_samples: []}
+      - eval_time: 45m
+        expr: count(ALERTS{alertname="MurmurOtherCluster", alertstate="firing"})
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'murmur_request_failures_total{reason="timeout"}', values: 0+5x9 95+50x200}
       - {series: 'murmur_request_failures_total{reason="forbidden"}', values: 0+500x200}
       - {series: 'murmur_request_duration_seconds_count{operation="get"}', values: 0+1000x200}

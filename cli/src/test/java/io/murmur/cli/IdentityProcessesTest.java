@@ -58,18 +58,23 @@ class IdentityProcessesTest {
 
             cluster.kill(2);
             try (NodeProcesses foreignNode = singleNode(folder.resolve("stranger"), cluster.port(2))) {
-                foreignNode.start(0);
-                foreignNode.awaitReady(0);
+                // An empty node founds a cluster only if no member connects to it.
+                cluster.whilePaused(0, () -> cluster.whilePaused(1, () -> foreignNode.restart(0)));
                 Await.until(
                         "a member rejects the foreign node",
                         () -> REJECTION_METRIC
                                 .matcher(httpGet(cluster, "/metrics"))
                                 .find());
 
+                Await.until("a member reports only the second cluster", () -> {
+                    String health = httpGet(cluster, "/health/cluster");
+                    return health.contains("two clusters") && !health.contains("of the 3 owners");
+                });
+
                 for (int call = 0; call < 20; call++) {
                     assertThat(cache.get("key")).contains("value");
                 }
-                assertThat(cluster.isReady(0)).isTrue();
+                assertThat(httpGet(foreignNode, "/health/cluster")).contains("two clusters");
 
                 cluster.kill(1);
                 Await.until(

@@ -91,6 +91,7 @@ public final class Membership {
      * @param isSeed whether this node may create a new cluster
      * @param otherSeeds number of seeds, excluding this node
      * @param initialNodes number of nodes required to create a new cluster
+     * @param foundingDelay how long a seed waits for members of an existing cluster before it creates a new one
      * @param fixedSettings this node's values for {@link Ring#fixedSettings}
      * @param joins whether to join an existing cluster automatically
      * @param replaces name or id of the dead member to replace, or empty
@@ -103,6 +104,7 @@ public final class Membership {
             boolean isSeed,
             int otherSeeds,
             int initialNodes,
+            Duration foundingDelay,
             int partitions,
             int replicas,
             Map<String, String> fixedSettings,
@@ -316,6 +318,11 @@ public final class Membership {
         if (gossiper == null || stopped || consensus.ring() != null) {
             return;
         }
+        String obstacle = settings.isSeed() ? obstacleToFounding() : null;
+        if (obstacle != null) {
+            listener.onWaiting("no ring yet: " + obstacle);
+            return;
+        }
         List<Member> ringless = new ArrayList<>();
         boolean isRingKnown = false;
         int version = settings.versions().newest();
@@ -335,6 +342,21 @@ public final class Membership {
         }
         listener.onWaiting("no ring yet: "
                 + founding.proposeIfReady(new ClusterFounding.Discovered(ringless, seeds, isRingKnown, version)));
+    }
+
+    /** Returns why a cluster may exist already, although gossip has not reported it, or null. */
+    private @Nullable String obstacleToFounding() {
+        String peer = identities.peerWithRing();
+        if (peer != null) {
+            return "the node at " + peer + " has a ring; waiting to receive it. If that takes long, add that node to"
+                    + " 'seeds', or set another 'cluster' name to create a separate cluster";
+        }
+        if (!settings.replaces().isEmpty()) {
+            return "waiting for the cluster of '" + settings.replaces() + "'; 'seeds' must include a live member";
+        }
+        return gossipUptime().compareTo(settings.foundingDelay()) < 0
+                ? "waiting for members of an existing cluster to connect ('founding-delay')"
+                : null;
     }
 
     /** Gossips with a node immediately, outside the regular rounds. */

@@ -29,6 +29,7 @@ public final class NodeIdentities {
     private final Supplier<Duration> gossipUptime;
     private boolean isAcceptedByPeer;
     private long acceptedNanos;
+    private @Nullable String peerWithRing;
 
     /**
      * Creates the identity checks of this node.
@@ -70,6 +71,9 @@ public final class NodeIdentities {
      * not dispute a claim to its own id until a peer has accepted it, because it may itself be the copy.
      */
     public IdentityVerifier.Verdict verifier(NodeId node, IdentityClaim claim) {
+        if (peerWithRing == null && claim.cluster() != null) {
+            peerWithRing = claim.address();
+        }
         Gossiper currentGossiper = gossiper.get();
         if (currentGossiper == null) {
             return IdentityVerifier.Verdict.DOUBTED;
@@ -92,6 +96,12 @@ public final class NodeIdentities {
                         currentGossiper.endpoint(node),
                         isSelf || connected.test(node),
                         timeReceivingGossip()));
+    }
+
+    /** Returns the address of the first peer whose handshake contained a cluster id, or null. */
+    @Nullable
+    String peerWithRing() {
+        return peerWithRing;
     }
 
     /** Returns whether a peer has accepted this node since it started, or the cluster has no other nodes. */

@@ -90,6 +90,7 @@ final class EngineConfiguration {
                 configuration.isSeed(),
                 configuration.otherSeeds().size(),
                 configuration.initialNodes(),
+                configuration.foundingDelay(),
                 configuration.partitions(),
                 configuration.replicas(),
                 configuration.fixedSettings(),

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,11 @@ public class IdentityTest {
                     "both live members reject the foreign node",
                     () -> ours.node("a").server().clusterMismatches() > 0
                             && ours.node("b").server().clusterMismatches() > 0);
+            for (Node node : List.of(ours.node("a"), ours.node("b"), foreignNode)) {
+                Await.until(
+                        "both clusters are unhealthy",
+                        () -> Http.get(node, "/health/cluster").body().contains("two clusters"));
+            }
             Cache<String, String> cache = TestCluster.strings(client);
             for (int i = 0; i < 50; i++) {
                 assertThat(cache.get("key-" + i, ConsistencyLevel.ONE)).contains("ours");
@@ -85,6 +91,33 @@ public class IdentityTest {
                     () -> Set.copyOf(knownNodes(others, "y")).equals(Set.of("x", "y", "z")));
             try (MurmurClient other = others.client()) {
                 assertThat(TestCluster.strings(other).get("key-1", QUORUM)).contains("others'");
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void wipedOnlySeedReplacesItsPreviousIdentity() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a")) {
+            for (String name : List.of("b", "c")) {
+                cluster.add(name);
+                cluster.start(name);
+                cluster.awaitConnected();
+            }
+            try (MurmurClient client = cluster.client()) {
+                fill(client, "old");
+            }
+            cluster.stop("a");
+
+            Node wiped = cluster.start("a", "data", folder.resolve("empty").toString(), "founding-delay", "2s");
+
+            assertThat(wiped.awaitReady(50, TimeUnit.SECONDS)).isTrue();
+            assertThat(ring(cluster, "a").cluster())
+                    .isEqualTo(ring(cluster, "b").cluster());
+            assertThat(ring(cluster, "a").members()).hasSize(3);
+            cluster.awaitConnected();
+            try (MurmurClient client = cluster.client()) {
+                assertThat(TestCluster.strings(client).get("key-1", QUORUM)).contains("old");
             }
         }
     }

@@ -116,6 +116,7 @@ public final class TestCluster implements AutoCloseable {
         flags.put("resp.port", "0");
         flags.put("resp.hold-sockets", "false");
         flags.put("zone", "zone-" + name);
+        flags.put("founding-delay", "0s");
         flags.put("seeds", seeds());
         flags.put("shards", "2");
         flags.put("partitions", "16");

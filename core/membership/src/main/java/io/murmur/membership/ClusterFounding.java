@@ -30,8 +30,11 @@ import org.slf4j.LoggerFactory;
  * that still has the ring replies with it and prevents a second cluster. The cost is that all seeds must be up when the
  * cluster is first created.
  *
+ * <p>If all seeds have lost their disks, only the other members know of the cluster. They keep reconnecting, so the
+ * caller first waits for {@code founding-delay}, and proposes nothing once a handshake has contained a cluster id.
+ *
  * <p><b>Limitation.</b> A second cluster is created if all seeds lose their disks together, at least
- * {@code initialNodes} nodes have no ring, and no node of the existing cluster is reachable.
+ * {@code initialNodes} nodes have no ring, and no node of the existing cluster connects within that delay.
  */
 public final class ClusterFounding {
 

@@ -100,6 +100,7 @@ public final class EmbeddedMurmur implements AutoCloseable {
         flags.put("resp.enabled", "false");
         flags.put("resp.port", "0");
         flags.put("resp.hold-sockets", "false");
+        flags.put("founding-delay", "0s");
         flags.put("seeds", "127.0.0.1:" + port);
         flags.put("shards", "1");
         flags.put("partitions", "16");

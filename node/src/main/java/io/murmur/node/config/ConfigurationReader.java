@@ -269,6 +269,7 @@ public final class ConfigurationReader {
                 number(Setting.WEIGHT, 1, Member.MAX_WEIGHT),
                 seeds,
                 initialNodes == 0 ? Math.max(1, seeds.size()) : initialNodes,
+                duration(Setting.FOUNDING_DELAY, 0),
                 get(Setting.JOIN, Setting::parseBoolean),
                 raw(Setting.REPLACE).strip(),
                 get(Setting.REJOIN, RejoinPolicy::parse),

@@ -43,6 +43,7 @@ public record NodeConfiguration(
         int weight,
         List<String> seeds,
         int initialNodes,
+        Duration foundingDelay,
         boolean join,
         String replace,
         RejoinPolicy rejoin,

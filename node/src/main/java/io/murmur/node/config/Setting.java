@@ -96,6 +96,11 @@ public enum Setting {
             "comma-separated host:port list of nodes to contact at startup, the same on every node;"
                     + " defaults to this node only"),
     INITIAL_NODES("initial-nodes", "0", "number of nodes required to form a new cluster; 0 means the number of seeds"),
+    FOUNDING_DELAY(
+            "founding-delay",
+            "2s",
+            "how long a seed with an empty data directory waits for members of an existing cluster to connect,"
+                    + " before it forms a new cluster"),
     JOIN("join", "true", "whether to join an existing cluster automatically; if false, the node waits for 'replace'"),
     REPLACE("replace", "", "the name or id of a dead member that this node replaces"),
     IGNORE_UNKNOWN_SETTINGS(

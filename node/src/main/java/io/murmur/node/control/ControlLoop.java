@@ -232,6 +232,7 @@ public final class ControlLoop implements MembershipListener {
             case OTHER_CLUSTER -> {
                 if (server != null) {
                     server.countClusterMismatch();
+                    server.clusterCheck().onRejected(reason);
                 }
                 identityChallenge(address, null);
             }
@@ -348,6 +349,10 @@ public final class ControlLoop implements MembershipListener {
                     configuration.httpPort());
             member.countDown();
         }
+        if (next.members().size() > 1
+                && (before == null || before.equals(next) || before.members().size() == 1)) {
+            warnIfOnlySeed();
+        }
         connect();
         if (links != null
                 && server != null
@@ -360,6 +365,13 @@ public final class ControlLoop implements MembershipListener {
         }
         ringAddresses.accept(ringAddresses(next));
         onAdopted.accept(next);
+    }
+
+    private void warnIfOnlySeed() {
+        if (configuration.otherSeeds().isEmpty() && configuration.initialNodes() == 1) {
+            LOG.warn("this node is its only seed, and would form a second cluster if it lost its data while the other"
+                    + " members are unreachable; add another member to 'seeds'");
+        }
     }
 
     /** Logs each part of the configuration that the ring overrides. */

@@ -2,9 +2,9 @@ package io.murmur.node.net;
 
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
+import io.murmur.membership.ClusterCheck;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.VersionRange;
@@ -92,6 +92,7 @@ public final class Server implements PeerLinks.InboundConnections {
     private final Map<NodeId, Deque<ServerConnection>> peerConnections = new ConcurrentHashMap<>();
     private final LongAdder malformed = new LongAdder();
     private final LeaseClients leaseClients = new LeaseClients();
+    private final ClusterCheck clusterCheck;
     private final LongAdder clusterMismatches = new LongAdder();
     private @Nullable Channel serverChannel;
     private volatile boolean draining;
@@ -133,6 +134,8 @@ public final class Server implements PeerLinks.InboundConnections {
         this.self = self;
         this.clock = clock;
         this.ring = ring;
+        this.clusterCheck =
+                new ClusterCheck(configuration.name(), configuration.cluster(), ring, clock::monotonicNanos);
         this.notServingReason = notServingReason;
         this.identityCheck = identityCheck;
         this.security = security;
@@ -349,35 +352,13 @@ public final class Server implements PeerLinks.InboundConnections {
         IdentityClaim claim = hello.claim();
         return hello.cluster().isEmpty()
                 ? null
-                : checkCluster(hello.cluster(), claim == null ? null : claim.cluster(), hello.node());
+                : clusterCheck.mismatch(hello.cluster(), claim == null ? null : claim.cluster(), hello.node());
     }
 
     /** Returns an error message if the handshake response comes from another cluster, otherwise null. Thread-safe. */
     @Nullable
     public String checkHandshake(Handshake.Welcome welcome) {
-        return checkCluster(welcome.cluster(), welcome.clusterId(), welcome.node());
-    }
-
-    /**
-     * Describes a cluster mismatch, or returns null if there is none. Both sides log the message, so it must make sense
-     * on either.
-     *
-     * @param name the remote cluster name
-     * @param id the remote cluster id, or null if the remote side has no ring
-     * @param node the remote node, or null for a client
-     */
-    private @Nullable String checkCluster(String name, @Nullable ClusterId id, @Nullable NodeId node) {
-        Ring currentRing = ring.get();
-        boolean isOther = currentRing != null && id != null && node != null && !currentRing.belongsTo(id);
-        if (name.equals(configuration.cluster()) && !isOther) {
-            return null;
-        }
-        return "'" + configuration.name() + "' belongs to cluster '" + configuration.cluster() + "'"
-                + (currentRing == null ? "" : " " + currentRing.cluster()) + ", the other side to cluster '" + name
-                + "'"
-                + (id == null ? "" : " " + id)
-                + "; correct 'cluster' or the seed addresses, or start with an empty data directory to join the"
-                + " other cluster";
+        return clusterCheck.mismatch(welcome.cluster(), welcome.clusterId(), welcome.node());
     }
 
     /** Verifies the identity that a node claims in its handshake; see {@link IdentityCheck}. */
@@ -388,6 +369,10 @@ public final class Server implements PeerLinks.InboundConnections {
     /** Disconnects peers that belong to another cluster or do not support its version. Thread-safe. */
     public void revalidatePeers() {
         connections.forEach(ServerConnection::revalidatePeer);
+    }
+
+    public ClusterCheck clusterCheck() {
+        return clusterCheck;
     }
 
     public void countClusterMismatch() {

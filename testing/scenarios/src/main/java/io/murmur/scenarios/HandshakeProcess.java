@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class HandshakeProcess implements SimulatedProcess {
 
     private static final Duration DIAL_INTERVAL = Duration.ofMillis(300);
+    private static final Duration FOUNDING_DELAY = Duration.ofSeconds(2);
 
     /**
      * The identity and startup configuration of a process.
@@ -71,10 +72,10 @@ final class HandshakeProcess implements SimulatedProcess {
     /** The node found at each seed address. */
     private final Map<String, NodeId> seeds = new LinkedHashMap<>();
 
-    HandshakeProcess(NodeEnvironment environment, Plan plan, Mutant mutant) throws IOException {
-        this.environment = environment;
+    HandshakeProcess(NodeEnvironment given, Plan plan, Mutant mutant) throws IOException {
         this.plan = plan;
         this.mutation = mutant.mutation();
+        this.environment = mutation.mutateEnvironment(given, this);
         this.self = plan.self().id();
         this.generations =
                 GenerationHistory.start(environment.disk(), environment.clock().wallMillis());
@@ -102,6 +103,7 @@ final class HandshakeProcess implements SimulatedProcess {
                         otherSeeds.size() < plan.seeds().size(),
                         otherSeeds.size(),
                         plan.seeds().size(),
+                        mutation.mutateFoundingDelay(FOUNDING_DELAY),
                         4,
                         3,
                         Map.of(),

@@ -9,11 +9,15 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.Handshake;
+import io.murmur.protocol.IdentityClaim;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Mutants of membership: failure detection, node identity and cluster versions. */
@@ -85,6 +89,29 @@ final class MembershipMutants {
             return IdentityVerifier.Verdict.HOLDER;
         }
     });
+
+    /** A seed without a ring founds a cluster before any member can connect to it. */
+    static final Mutant FOUND_WITHOUT_DELAY =
+            new Mutant("WipedNodeTest#onlySeedReplacesItsPreviousIdentity", new Mutation() {
+                @Override
+                Duration mutateFoundingDelay(Duration delay) {
+                    return Duration.ZERO;
+                }
+            });
+
+    /** A seed learns of an existing cluster only through gossip, and not from a handshake. */
+    static final Mutant OMIT_CLUSTER_FROM_HANDSHAKE =
+            new Mutant("WipedNodeTest#handshakeOfMemberPreventsFounding", onSent(Handshake.Hello.class, hello -> {
+                IdentityClaim claim = Objects.requireNonNull(hello.claim());
+                IdentityClaim ringless = new IdentityClaim(
+                        null,
+                        claim.address(),
+                        claim.generation(),
+                        claim.previousGenerations(),
+                        claim.lastCleanGeneration());
+                return new Handshake.Hello(
+                        hello.versions(), hello.cluster(), hello.node(), hello.name(), null, ringless);
+            }));
 
     private MembershipMutants() {}
 }

@@ -540,6 +540,7 @@ final class MurmurProcess implements SimulatedProcess {
                     true,
                     0,
                     1,
+                    Duration.ZERO,
                     ring.partitions(),
                     ring.replicas(),
                     Map.of(),
@@ -557,6 +558,7 @@ final class MurmurProcess implements SimulatedProcess {
                 known.seeds().contains(environment.id()),
                 otherSeeds().size(),
                 known.initialNodes(),
+                Duration.ZERO,
                 known.partitions(),
                 known.replicas(),
                 mutation.mutateFixedSettings(

@@ -277,6 +277,11 @@ class Mutation {
         return caches;
     }
 
+    /** Returns how long a seed waits for members of an existing cluster. */
+    Duration mutateFoundingDelay(Duration delay) {
+        return delay;
+    }
+
     /** Returns the node's values for {@link Ring#fixedSettings}. */
     Map<String, String> mutateFixedSettings(Map<String, String> settings) {
         return settings;

@@ -2,6 +2,7 @@ package io.murmur.node.http.endpoints;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Joiner;
 import io.murmur.model.ring.Member;
 import io.murmur.node.control.Availability;
 import io.murmur.node.control.Health;
@@ -30,10 +31,16 @@ final class HealthEndpoints implements HttpEndpointGroup {
         // Accept and ignore 'verbose', which orchestrators often send.
         routes.getPublic("/health/live", (request, responder) -> responder.json(status("live", null)), "verbose");
         routes.getPublic("/health/ready", check("ready", Health::notReadyReason), "verbose");
-        routes.getPublic("/health/cluster", check("available", Health::unavailableReason));
+        routes.getPublic("/health/cluster", check("available", this::clusterProblem));
         routes.getPublic(
                 "/health/safe-to-stop", beforeStop(health -> verdict("safe to stop", health.stopBlocker(node.self()))));
         routes.get("/cluster/safe-to-stop", beforeStop(HealthEndpoints::stopBlockers));
+    }
+
+    private @Nullable String clusterProblem(Health health) {
+        String problems =
+                Joiner.on("; ").skipNulls().join(node.server().clusterCheck().conflict(), health.unavailableReason());
+        return problems.isEmpty() ? null : problems;
     }
 
     private HttpEndpoint check(String status, Function<Health, @Nullable String> problem) {

@@ -71,6 +71,7 @@ class RollingUpgradeTest {
     private int collectionSize;
     private final LocalCluster cluster = NodeProcesses.builder(FOLDER, NODES)
             .newcomers(1)
+            .defaultFoundingDelay()
             // Small memtables make each release read the other's SSTables as well as its commit log.
             .settings("partitions=64", "storage.memtable-bytes=256KiB")
             .jvmOptions(JVM_FLAGS.toArray(String[]::new))

@@ -66,6 +66,7 @@ class SecurityRolloutTest {
             // Long enough that a stall of the machine fails no request.
             .settings("timeouts.read=10s", "timeouts.write=10s")
             .jvmOptions("-Xmx256m", "-XX:TieredStopAtLevel=1")
+            .defaultFoundingDelay()
             .command((node, command) -> {
                 List<String> words = new ArrayList<>(command);
                 words.set(words.indexOf("-cp") + 1, classPaths[node]);
