@@ -466,10 +466,12 @@ public final class Membership {
      * replica: that would abandon the only copy of the data, which may still exist in another directory.
      */
     private PreviousIdentity.Verdict checkPreviousIdentity(NodeId member) {
-        if (settings.caches().replicas().containsValue(1)) {
-            return PreviousIdentity.Verdict.NEEDS_OPERATOR;
+        if (!view().isDead(member)) {
+            return PreviousIdentity.Verdict.WAIT;
         }
-        return view().isDead(member) ? PreviousIdentity.Verdict.REPLACE : PreviousIdentity.Verdict.WAIT;
+        return settings.caches().replicas().containsValue(1)
+                ? PreviousIdentity.Verdict.NEEDS_OPERATOR
+                : PreviousIdentity.Verdict.REPLACE;
     }
 
     private static @Nullable NodeId findMember(Ring ring, String text) {

@@ -5,7 +5,10 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
+import io.murmur.model.ring.Transition;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * automatically: after an aborted join it must be restarted, and after leaving or being removed it stays out even
  * across restarts.
  *
+ * <p>A change that waits for the dead node whose place this node takes would never end, so this node aborts it. An
+ * abort loses no data, because every write during a change also meets its level among the old owners.
+ *
  * <p>Use only on the control loop.
  */
 public final class JoinProtocol {
@@ -29,7 +35,6 @@ public final class JoinProtocol {
     private static final long MAX_PAUSE_MILLIS = 15_000;
 
     private final Member self;
-    private final RingChange joinChange;
     private final RingConsensus consensus;
     private final RingStore store;
     private final Timers timers;
@@ -37,6 +42,10 @@ public final class JoinProtocol {
     private final PreviousIdentity previousIdentity;
     private final Consumer<String> onRejected;
     private Timers.Timer retryTimer = () -> {};
+
+    /** The dead member that an operator has chosen for this node, or for its previous identity, to replace. */
+    private @Nullable NodeId replaces;
+
     private boolean wasInRing;
     private boolean wasMember;
     private boolean isRequestInFlight;
@@ -44,7 +53,7 @@ public final class JoinProtocol {
 
     private JoinProtocol(
             Member self,
-            RingChange joinChange,
+            @Nullable NodeId replaces,
             RingConsensus consensus,
             RingStore store,
             Timers timers,
@@ -53,7 +62,7 @@ public final class JoinProtocol {
             Consumer<String> onRejected,
             boolean wasMember) {
         this.self = self;
-        this.joinChange = joinChange;
+        this.replaces = replaces;
         this.consensus = consensus;
         this.store = store;
         this.timers = timers;
@@ -68,7 +77,7 @@ public final class JoinProtocol {
      *
      * @param self this node as it should appear in the ring
      * @param replaces the dead member to replace, or null to join as an additional node
-     * @param previousIdentity decides how to treat an existing member with this node's name and address
+     * @param previousIdentity decides whether this node may take the place of another
      * @param onRejected called at most once with a human-readable reason if joining requires operator action
      * @throws IOException if the stored membership state is damaged
      */
@@ -82,10 +91,9 @@ public final class JoinProtocol {
             PreviousIdentity previousIdentity,
             Consumer<String> onRejected)
             throws IOException {
-        RingChange joinChange = replaces == null ? new RingChange.Join(self) : new RingChange.Replace(replaces, self);
         JoinProtocol admission = new JoinProtocol(
                 self,
-                joinChange,
+                replaces,
                 consensus,
                 store,
                 timers,
@@ -114,7 +122,7 @@ public final class JoinProtocol {
             storeWasMember(ring.members().contains(known));
             isStopped = false;
             if (!known.address().equals(self.address())) {
-                request(new RingChange.Relocate(self.id(), self.host(), self.port()));
+                request(ring, new RingChange.Relocate(self.id(), self.host(), self.port()));
             }
         } else if (wasMember) {
             stop("it has left the ring, or was removed; stop it, or restart it as a new node: with an empty data"
@@ -131,32 +139,72 @@ public final class JoinProtocol {
      * its data. Once that is certain, the member is replaced, so that the ring does not wait for it forever.
      */
     private void join(Ring ring) {
-        for (Member member : ring.members()) {
-            boolean isPreviousIdentity =
-                    member.name().equals(self.name()) && member.address().equals(self.address());
-            if (isPreviousIdentity && joinChange instanceof RingChange.Join) {
-                switch (previousIdentity.of(member.id())) {
-                    case REPLACE -> {
-                        LOG.warn(
-                                "{}: dead member {} has this node's name and address, but its data is missing;"
-                                        + " replacing it and rebuilding the data from the other replicas",
-                                self.name(),
-                                member.id());
-                        request(new RingChange.Replace(member.id(), self));
-                    }
-                    case WAIT -> {
-                        LOG.info(
-                                "{}: member {} has the same name and address; waiting until it is confirmed dead",
-                                self.name(),
-                                member.id());
-                        scheduleCheck();
-                    }
-                    case NEEDS_OPERATOR -> request(joinChange);
-                }
-                return;
+        NodeId previous = ring.members().stream()
+                .filter(this::isPreviousIdentity)
+                .map(Member::id)
+                .findFirst()
+                .orElse(null);
+        if (previous == null || (replaces != null && ring.member(replaces) != null)) {
+            join(ring, replaces);
+            return;
+        }
+        switch (previousIdentity.of(previous)) {
+            case REPLACE -> {
+                LOG.warn(
+                        "{}: dead member {} has this node's name and address, but its data is missing;"
+                                + " replacing it and rebuilding the data from the other replicas",
+                        self.name(),
+                        previous);
+                join(ring, previous);
+            }
+            case WAIT -> {
+                LOG.info(
+                        "{}: member {} has the same name and address; waiting until it is confirmed dead",
+                        self.name(),
+                        previous);
+                scheduleCheck();
+            }
+            case NEEDS_OPERATOR -> join(ring, null);
+        }
+    }
+
+    /** Requests to replace {@code dead}, or to join if it is null. First aborts a change that can never end. */
+    private void join(Ring ring, @Nullable NodeId dead) {
+        Transition transition = ring.transition();
+        if (transition == null || !isBlocked(ring, transition.change(), dead)) {
+            request(ring, dead == null ? new RingChange.Join(self) : new RingChange.Replace(dead, self));
+            return;
+        }
+        RingChange blocked = transition.change();
+        if (dead == null) {
+            replaces = RingSteps.deadMember(blocked);
+        }
+        LOG.warn(
+                "{}: aborting a ring change that waits for the dead node whose place this node takes: {}",
+                self.name(),
+                RingSteps.describe(ring, blocked));
+        request(ring, new RingChange.Abort(blocked.subject()));
+    }
+
+    /** Returns whether a change waits for a dead node: the previous identity, {@code dead} or its replacement. */
+    private boolean isBlocked(Ring ring, RingChange change, @Nullable NodeId dead) {
+        NodeId removed = RingSteps.deadMember(change);
+        if (change instanceof RingChange.Join || change instanceof RingChange.Replace) {
+            Member joining = Objects.requireNonNull(ring.member(change.subject()));
+            if (isPreviousIdentity(joining) || (dead != null && dead.equals(removed))) {
+                return isDead(joining.id());
             }
         }
-        request(joinChange);
+        // With a second dead member, this node's change could be blocked in turn, so an operator must decide.
+        return dead != null && removed == null && RingSteps.needs(ring, dead) && isDead(dead);
+    }
+
+    private boolean isPreviousIdentity(Member member) {
+        return member.name().equals(self.name()) && member.address().equals(self.address());
+    }
+
+    private boolean isDead(NodeId node) {
+        return previousIdentity.of(node) != PreviousIdentity.Verdict.WAIT;
     }
 
     /** Stores the flag before any ring that lacks this node, so that no crash lets the node rejoin with old data. */
@@ -167,20 +215,21 @@ public final class JoinProtocol {
         }
     }
 
-    private void request(RingChange change) {
+    private void request(Ring ring, RingChange change) {
         if (isRequestInFlight || isStopped) {
             return;
         }
         isRequestInFlight = true;
-        consensus.change(change, result -> onResult(change, result));
+        consensus.change(change, result -> onResult(ring, change, result));
     }
 
-    private void onResult(RingChange change, RingChangeResult result) {
+    /** Handles the outcome of a change. A rejection is final only if the ring for which it was chosen is current. */
+    private void onResult(Ring ring, RingChange change, RingChangeResult result) {
         isRequestInFlight = false;
         switch (result) {
             case RingChangeResult.Started ignored -> backoff.reset();
             case RingChangeResult.Refused(String reason, boolean isRetryable)
-            when !isRetryable -> {
+            when !isRetryable && ring.equals(consensus.ring()) -> {
                 stop(reason);
                 return;
             }

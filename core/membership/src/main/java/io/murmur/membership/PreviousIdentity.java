@@ -3,8 +3,8 @@ package io.murmur.membership;
 import io.murmur.model.NodeId;
 
 /**
- * Decides whether to replace a ring member that has this node's name and address, and so may be this node before it
- * lost its data.
+ * Decides whether this node may take the place of another node in the ring, which is usually this node before it lost
+ * its data.
  */
 @FunctionalInterface
 public interface PreviousIdentity {
@@ -17,7 +17,7 @@ public interface PreviousIdentity {
          * The member may be alive, for example if its configuration was copied to another machine. Check again later.
          */
         WAIT,
-        /** Replacing the member would lose data permanently, so an operator must decide. */
+        /** The member is dead, but replacing it would lose data permanently, so an operator must decide. */
         NEEDS_OPERATOR
     }
 

@@ -142,6 +142,69 @@ class JoinProtocolTest {
     }
 
     @Test
+    void abortsOtherReplacementOnlyOnceItIsDead() throws IOException {
+        Ring joint = step(STABLE, new RingChange.Replace(B, Nodes.member(3)));
+        verdict = PreviousIdentity.Verdict.WAIT;
+        fixture.receive(A, new RingMessage.Decided(1, joint));
+        start(SELF, B);
+        fixture.advance(60_000);
+        assertThat(fixture.sent).isEmpty();
+
+        verdict = PreviousIdentity.Verdict.REPLACE;
+
+        assertAbortsAndThenStarts(joint, new RingChange.Replace(B, SELF));
+    }
+
+    @Test
+    void continuesReplacementThatItsPreviousIdentityStarted() throws IOException {
+        Member previous = new Member(Nodes.id(3), SELF.name(), SELF.host(), SELF.port(), SELF.region(), SELF.zone(), 1);
+        Ring joint = step(STABLE, new RingChange.Replace(B, previous));
+        fixture.receive(A, new RingMessage.Decided(1, joint));
+        start(SELF, null);
+
+        assertAbortsAndThenStarts(joint, new RingChange.Replace(B, SELF));
+    }
+
+    @Test
+    void abortsChangeInWhichItsPreviousIdentityMustCatchUp() throws IOException {
+        Ring joint = step(STABLE, new RingChange.Leave(A));
+        fixture.receive(A, new RingMessage.Decided(1, joint));
+        start(wiped(), null);
+
+        assertAbortsAndThenStarts(joint, new RingChange.Replace(B, wiped()));
+    }
+
+    @Test
+    void waitsForChangeThatCanEndWithoutItsPreviousIdentity() throws IOException {
+        fixture.receive(A, new RingMessage.Decided(1, step(STABLE, new RingChange.Leave(B))));
+        start(wiped(), null);
+        fixture.advance(60_000);
+
+        assertThat(fixture.sent).isEmpty();
+        assertThat(rejections).isEmpty();
+    }
+
+    @Test
+    void joinsIfItsPreviousIdentityIsRemovedDuringTheRequest() throws IOException, RingSteps.Refused {
+        fixture.receive(A, new RingMessage.Decided(1, STABLE));
+        start(wiped(), null);
+        Ring removed = done(step(STABLE, new RingChange.Remove(B)));
+        fixture.receive(A, new RingMessage.Decided(1, removed));
+
+        assertThat(acceptNextProposal()).isEqualTo(step(removed, new RingChange.Join(wiped())));
+    }
+
+    private void assertAbortsAndThenStarts(Ring joint, RingChange change) {
+        Ring aborted = step(
+                joint,
+                new RingChange.Abort(
+                        Objects.requireNonNull(joint.transition()).change().subject()));
+        assertThat(acceptNextProposal()).isEqualTo(aborted);
+        assertThat(acceptNextProposal()).isEqualTo(step(aborted, change));
+        assertThat(rejections).isEmpty();
+    }
+
+    @Test
     void waitsForConflictingChange() throws IOException {
         Ring busy = step(STABLE, new RingChange.Join(Nodes.member(3)));
         fixture.receive(A, new RingMessage.Decided(1, busy));

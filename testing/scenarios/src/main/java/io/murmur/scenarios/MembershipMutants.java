@@ -113,5 +113,21 @@ final class MembershipMutants {
                         hello.versions(), hello.cluster(), hello.node(), hello.name(), null, ringless);
             }));
 
+    /** A node outside the ring cannot abort the change that waits for its previous identity. */
+    static final Mutant KEEP_BLOCKED_CHANGE =
+            new Mutant("WipedNodeTest#nodeThatIsWipedWhileItCopiesStartsAgain", new Mutation() {
+                @Override
+                NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
+                    return environment.withNetwork((to, message) -> {
+                        boolean isAbort = message instanceof RingMessage.Accept accept
+                                && accept.ring().transition() == null
+                                && accept.ring().member(environment.id()) == null;
+                        if (!isAbort) {
+                            environment.network().send(to, message);
+                        }
+                    });
+                }
+            });
+
     private MembershipMutants() {}
 }

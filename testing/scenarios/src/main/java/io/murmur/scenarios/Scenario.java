@@ -36,6 +36,9 @@ enum Scenario {
     ROUNDS("--healing ROUNDS_ALONE", seed -> healing(SimulationProfile.ROUNDS_ALONE, false)),
     CUTS("--cuts", seed -> cuts(false)),
     IDENTITY("--identity", seed -> IdentityScenario::run),
+    WIPES(
+            "--wipes",
+            seed -> new Setup(seed % 2 == 0 ? AtomicWorkload::new : PlainWorkload::new, bySeed(seed), Nodes.WIPED)),
     REPLICAS("--replicas", Scenario::replicas),
 
     /** Two seeds in five also request changes of replication factors. */
@@ -88,10 +91,11 @@ enum Scenario {
         SimulationResult run(long seed, Mutant mutant, Transcript transcript);
     }
 
-    /** Whether nodes join and leave during a run, and whether they are also upgraded. */
+    /** Whether nodes join and leave during a run, and whether they are also wiped or upgraded. */
     private enum Nodes {
         FIXED,
         CHANGING,
+        WIPED,
         UPGRADING
     }
 
@@ -110,6 +114,9 @@ enum Scenario {
                     ClusterScenario.run(seed, settings, MurmurProcess.with(mutant, profile), workload, transcript);
                 case CHANGING ->
                     ChangeScenario.run(seed, settings, MurmurProcess.changing(mutant, profile), workload, transcript);
+                case WIPED ->
+                    ChangeScenario.runWithWipes(
+                            seed, settings, MurmurProcess.changing(mutant, profile), workload, transcript);
                 case UPGRADING ->
                     UpgradeScenario.run(seed, settings, MurmurProcess.upgrading(mutant, profile), workload, transcript);
             };

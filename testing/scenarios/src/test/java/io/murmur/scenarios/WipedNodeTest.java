@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that a node that restarts with an empty data directory takes its former place in the ring. */
 class WipedNodeTest {
@@ -44,6 +46,23 @@ class WipedNodeTest {
         Cluster cluster = new Cluster(mutant);
         NodeId wiped = cluster.startEmpty("c", "c");
         return cluster.world.runUntil(() -> cluster.world.ringOf(wiped) != null, TIMEOUT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "c", "new"})
+    void nodeThatIsWipedWhileItCopiesStartsAgain(String name) {
+        assertThat(recoversFromWipeDuringChange(name, Mutant.NONE)).isTrue();
+        assertThat(recoversFromWipeDuringChange(name, MembershipMutants.KEEP_BLOCKED_CHANGE))
+                .isFalse();
+    }
+
+    private static boolean recoversFromWipeDuringChange(String name, Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        NodeId lost = cluster.startEmpty(name, "a");
+        assertThat(cluster.world.runUntil(() -> cluster.isInRing(lost), TIMEOUT))
+                .isTrue();
+        cluster.startEmpty(name, "a");
+        return cluster.converges();
     }
 
     /** Three nodes that have grown from node a, which is their only seed. */
@@ -83,6 +102,11 @@ class WipedNodeTest {
             boolean hasConverged = world.runUntil(() -> world.nodes().stream().allMatch(this::hasFinalRing), TIMEOUT);
             assertThat(world.violations()).isEmpty();
             return hasConverged;
+        }
+
+        boolean isInRing(NodeId node) {
+            Ring ring = world.ringOf(node);
+            return ring != null && ring.member(node) != null;
         }
 
         private boolean hasFinalRing(NodeId node) {

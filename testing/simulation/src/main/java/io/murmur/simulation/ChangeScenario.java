@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * clients keep using it. That node and one remaining replica form a majority of the old replicas but not of the new
  * ones. Only the epoch check on requests then prevents the loss of an acknowledged write.
  *
+ * <p>In a run {@linkplain #runWithWipes with wipes}, nodes restart with an empty disk, also during ring changes.
+ * The operators then neither abort changes nor remove nodes, so the cluster must recover by itself.
+ *
  * <p>At most one ring member is permanently lost at a time, because two losses could destroy a majority of a key's
  * replicas.
  */
@@ -77,6 +80,7 @@ public final class ChangeScenario {
     private final ScenarioSettings settings;
     private final World world;
     private final RandomGenerator random;
+    private final boolean hasWipes;
     private final boolean hasStaleLeave;
     private final boolean hasTwoRegions;
 
@@ -100,8 +104,10 @@ public final class ChangeScenario {
             ScenarioSettings settings,
             ClusterFactory factory,
             Workload.Factory loadFactory,
-            Transcript transcript) {
+            Transcript transcript,
+            boolean hasWipes) {
         this.seed = seed;
+        this.hasWipes = hasWipes;
         this.settings = settings;
         this.world = new World(
                 seed,
@@ -111,11 +117,12 @@ public final class ChangeScenario {
         this.random = world.newRandom();
         this.zones = random.nextInt(1, 4);
         this.hasTwoRegions = loadFactory.needsTwoRegions();
-        this.hasStaleLeave = !hasTwoRegions && seed % STALE_LEAVE_SEED_INTERVAL == 0 && !settings.changesReplicas();
+        this.hasStaleLeave =
+                !hasWipes && !hasTwoRegions && seed % STALE_LEAVE_SEED_INTERVAL == 0 && !settings.changesReplicas();
         this.minReplicas = settings.changesReplicas() && random.nextInt(3) > 0 ? 1 : 2;
         this.initialNodes = hasStaleLeave || settings.changesReplicas()
                 ? REPLICAS + random.nextInt(1, 3)
-                : random.nextInt(hasTwoRegions ? 2 * REPLICAS : 1, 8);
+                : random.nextInt(hasTwoRegions ? 2 * REPLICAS : hasWipes ? REPLICAS : 1, 8);
         this.partitions = random.nextBoolean() || hasStaleLeave || settings.changesReplicas() ? 4 : 16;
         this.gapMillis = random.nextLong(300, hasStaleLeave || settings.changesReplicas() ? 1_500 : 6_000);
         int seedCount = random.nextInt(1, Math.min(3, initialNodes) + 1);
@@ -200,7 +207,17 @@ public final class ChangeScenario {
             ClusterFactory factory,
             Workload.Factory loadFactory,
             Transcript transcript) {
-        return new ChangeScenario(seed, settings, factory, loadFactory, transcript).run();
+        return new ChangeScenario(seed, settings, factory, loadFactory, transcript, false).run();
+    }
+
+    /** Like {@link #run}, but nodes are wiped instead of lost. */
+    public static SimulationResult runWithWipes(
+            long seed,
+            ScenarioSettings settings,
+            ClusterFactory factory,
+            Workload.Factory loadFactory,
+            Transcript transcript) {
+        return new ChangeScenario(seed, settings, factory, loadFactory, transcript, true).run();
     }
 
     private SimulationResult run() {
@@ -300,7 +317,7 @@ public final class ChangeScenario {
         }
 
         private void act(Ring ring) {
-            RingChange recoveryChange = recoveryChange(ring);
+            RingChange recoveryChange = hasWipes ? null : recoveryChange(ring);
             if (recoveryChange != null) {
                 requestChange(recoveryChange);
             } else if (!isWorkloadDone && hasStaleLeave && allReceiveRingUpdates() && ring.transition() == null) {
@@ -367,7 +384,12 @@ public final class ChangeScenario {
                     .filter(member -> member.region().equals(target.region()))
                     .count();
             boolean anyLost = members.stream().anyMatch(member -> world.isLost(member.id()));
-            switch (operatorRandom.nextInt(8)) {
+            int action = operatorRandom.nextInt(8);
+            if (hasWipes && action >= 4) {
+                wipe(Objects.requireNonNull(world.newestRingEver()));
+                return;
+            }
+            switch (action) {
                 case 0, 1 -> startSpare(null);
                 case 2 -> {
                     if (regionSize > (hasTwoRegions ? REPLICAS : 1)) {
@@ -404,6 +426,34 @@ public final class ChangeScenario {
                 }
                 default -> {}
             }
+        }
+
+        /** Restarts a node with an empty disk and a new ID. Until it has recovered, only that node is wiped again. */
+        private void wipe(Ring ring) {
+            Transition transition = ring.transition();
+            if (spares.isEmpty()
+                    || ring.members().size() < REPLICAS
+                    || (transition != null && transition.members().size() < REPLICAS)) {
+                return;
+            }
+            List<Member> lost = ring.participants().stream()
+                    .filter(node -> world.isLost(node.id()))
+                    .toList();
+            List<Member> candidates = ring.participants().stream()
+                    .filter(node -> !lost.contains(node)
+                            && lost.stream().allMatch(other -> other.name().equals(node.name())))
+                    .toList();
+            if (candidates.isEmpty()) {
+                return;
+            }
+            Member old = pick(operatorRandom, candidates);
+            world.count(
+                    transition == null ? "wipes" : lost.isEmpty() ? "wipes during a change" : "wipes of a replacement");
+            world.lose(old.id());
+            NodeId id = spares.getFirst();
+            machines.put(
+                    id, new Member(id, old.name(), old.host(), old.port(), old.region(), old.zone(), old.weight()));
+            startSpare(null);
         }
 
         /**

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -299,6 +300,19 @@ public final class RingSteps {
             }
         }
         return pendingNodes;
+    }
+
+    /** Returns whether the change in progress needs a member, either to catch up or as a source. */
+    public static boolean needs(Ring ring, NodeId member) {
+        Set<NodeId> others = ring.members().stream()
+                .map(Member::id)
+                .filter(node -> !node.equals(member))
+                .collect(Collectors.toSet());
+        Set<NodeId> pending = pendingNodes(ring);
+        return pending.contains(member)
+                || pending.stream()
+                        .flatMap(node -> partitionsToCatchUp(ring, node).stream())
+                        .anyMatch(partition -> !hasEnoughSources(ring, partition, others, List.of(ring.replicas())));
     }
 
     /** Returns all partitions that a node must stream in the current change, including those it has finished. */
