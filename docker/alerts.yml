@@ -47,7 +47,7 @@ groups:
       - alert: MurmurOtherCluster
         expr: increase(murmur_strangers_refused_total[3m]) > 0
         for: 4m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is in contact with another cluster"
           runbook: docs/guides/alerts.md#murmurothercluster

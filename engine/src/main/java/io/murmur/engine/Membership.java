@@ -349,7 +349,8 @@ public final class Membership {
         String peer = identities.peerWithRing();
         if (peer != null) {
             return "the node at " + peer + " has a ring; waiting to receive it. If that takes long, add that node to"
-                    + " 'seeds', or set another 'cluster' name to create a separate cluster";
+                    + " 'seeds', or set another 'cluster' name to create a separate cluster. Restart this node"
+                    + " if that cluster is gone";
         }
         if (!settings.replaces().isEmpty()) {
             return "waiting for the cluster of '" + settings.replaces() + "'; 'seeds' must include a live member";

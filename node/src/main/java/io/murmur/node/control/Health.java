@@ -1,6 +1,7 @@
 package io.murmur.node.control;
 
 import io.murmur.model.NodeId;
+import io.murmur.quorum.plan.Availability;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

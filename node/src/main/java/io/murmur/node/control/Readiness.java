@@ -8,6 +8,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.quorum.plan.Availability;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

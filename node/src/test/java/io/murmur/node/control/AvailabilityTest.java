@@ -9,6 +9,7 @@ import io.murmur.model.ring.RingChange;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.node.config.ConfigurationReader;
+import io.murmur.quorum.plan.Availability;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

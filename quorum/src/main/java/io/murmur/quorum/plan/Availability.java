@@ -1,4 +1,4 @@
-package io.murmur.node.control;
+package io.murmur.quorum.plan;
 
 import com.google.common.collect.Sets;
 import io.murmur.model.CacheSettings;
@@ -9,7 +9,6 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
-import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +42,7 @@ public final class Availability {
      * @param self the observing node, whose region applies to the LOCAL consistency levels
      * @param reachable the nodes that count as working replicas
      */
-    Availability(Ring ring, Collection<CacheSettings> caches, NodeId self, Set<NodeId> reachable) {
+    public Availability(Ring ring, Collection<CacheSettings> caches, NodeId self, Set<NodeId> reachable) {
         this.ring = ring;
         this.self = self;
         this.reachable = Set.copyOf(reachable);
@@ -61,12 +60,12 @@ public final class Availability {
     }
 
     /** Returns a snapshot in which the observing node does not count as a replica. */
-    Availability withoutSelf() {
+    public Availability withoutSelf() {
         return without(Set.of(self));
     }
 
     /** Returns a snapshot in which the given nodes do not count as replicas. */
-    Availability without(Set<NodeId> nodes) {
+    public Availability without(Set<NodeId> nodes) {
         return new Availability(ring, caches, self, Sets.difference(reachable, nodes));
     }
 
@@ -76,7 +75,7 @@ public final class Availability {
     }
 
     /** Returns the reachable nodes other than the observing one. */
-    Set<NodeId> reachablePeers() {
+    public Set<NodeId> reachablePeers() {
         return Sets.difference(reachable, Set.of(self));
     }
 
@@ -115,8 +114,7 @@ public final class Availability {
     }
 
     /** Describes the first unavailable partition, or returns null if there is none. */
-    @Nullable
-    String unavailableReason() {
+    public @Nullable String unavailableReason() {
         return firstReason(this::unavailableReason);
     }
 
