@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs nodes with the launcher's JVM options in cgroups of 512 MiB. No node may be killed, and no request may fail. */
@@ -70,7 +71,8 @@ class MemoryLimitTest {
     }
 
     @Test
-    void nodesServeLargeValuesAndThenMixedLoadWithAPeerDown(@TempDir Path folder) throws Exception {
+    void nodesServeLargeValuesAndThenMixedLoadWithAPeerDown(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws Exception {
         for (int node = 0; node < NODES; node++) {
             groups.add(ControlGroup.ofMemory(MemoryPlan.MIN_MEMORY_BYTES));
         }
@@ -95,8 +97,7 @@ class MemoryLimitTest {
 
     /** Writes distinct long keys until the node drops hints for lack of memory. */
     private static void fillHintIndex(NodeProcesses cluster, int node, RespClient client) throws Exception {
-        for (int written = 0;
-                !HINTS_ARE_FULL.matcher(cluster.getText(node, "/metrics")).find(); ) {
+        for (int written = 0; !areHintsFull(cluster, node); ) {
             assertThat(written)
                     .as("keys written before hints reach their limit")
                     .isLessThan(MAX_HINTED_KEYS);
@@ -106,6 +107,13 @@ class MemoryLimitTest {
             }
             setAndGet(client, entries);
         }
+    }
+
+    /** Returns false if the poll times out. The writes between the polls detect a dead node. */
+    private static boolean areHintsFull(NodeProcesses cluster, int node) throws Exception {
+        return HINTS_ARE_FULL
+                .matcher(Strings.nullToEmpty(cluster.getText(node, "/metrics")))
+                .find();
     }
 
     /** Replaces the JVM options with the launcher's. The launcher itself would need a JAR of this module. */
