@@ -33,6 +33,7 @@ class KillTest {
     private long acknowledgements;
     private int killedInRecovery;
     private long firstTimestamp;
+    private boolean hasFlushed;
 
     @Test
     @Tag("slow")
@@ -118,13 +119,22 @@ class KillTest {
                         acknowledged[key] = Math.max(acknowledged[key], timestamp);
                     }
                 }
-                if (ready && received == killAfterAcknowledgements) {
+                if (ready && received >= killAfterAcknowledgements && hasFlushed()) {
                     kill(process);
                 }
             }
         } catch (EOFException e) {
             return ready;
         }
+    }
+
+    /** Returns whether the manifest lists an SSTable. Each shard has at most one that is not listed yet. */
+    private boolean hasFlushed() {
+        if (!hasFlushed) {
+            String[] tables = folder.resolve("data/tables").toFile().list((parent, name) -> name.endsWith(".mapdb"));
+            hasFlushed = tables != null && tables.length > KilledProcess.SHARDS;
+        }
+        return hasFlushed;
     }
 
     private void checkStored(long[] stored) {

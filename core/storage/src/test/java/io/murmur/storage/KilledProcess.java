@@ -33,7 +33,7 @@ final class KilledProcess {
     static final int READY = 2;
     static final int ACKNOWLEDGED = 3;
 
-    private static final int SHARDS = 2;
+    static final int SHARDS = 2;
     private static final int IN_FLIGHT_PER_SHARD = 32;
     private static final NodeId NODE = new NodeId(1, 2);
 
