@@ -97,7 +97,7 @@ public final class RingChangeRisks {
                 .findFirst();
     }
 
-    /** What a partition can lose through a failure. */
+    /** The kinds of loss that a failure can cause in a partition. */
     private enum Loss {
         QUORUM("no quorum"),
         ALL_REPLICAS("no replica");

@@ -8,8 +8,7 @@ import org.mapdb.BTreeMap;
 
 /**
  * Finds single rows in the B-tree of an SSTable. {@link BTreeMap#get} would decode all keys and values of each node
- * from
- * the root down. This class skips the upper levels, and decodes only the row. Thread-safe.
+ * from the root down. This class skips the upper levels, and decodes only the row. Thread-safe.
  */
 final class RowLookup {
 
