@@ -451,6 +451,9 @@ public final class Engine implements Receiver {
     }
 
     private void notifyShards() {
+        if (rings.current().version() >= ClusterVersion.V6) {
+            store.recordProgress();
+        }
         for (EngineShard shard : shards) {
             shard.loop().run(shard::ringChanged);
         }

@@ -35,6 +35,11 @@ final class CountingDisk extends ForwardingDisk {
             }
 
             @Override
+            public void rewind() throws IOException {
+                appender.rewind();
+            }
+
+            @Override
             public void close() throws IOException {
                 appender.close();
             }

@@ -47,7 +47,7 @@ final class Rejoin {
 
     /** The directories with a node's state, other than {@code ring}. Other files may belong to the operator. */
     private static final List<String> FOLDERS =
-            List.of("identity", "log", "tables", "manifest", "slots", "hints", "snapshots", "damaged");
+            List.of("identity", "log", "tables", "manifest", "slots", "progress", "hints", "snapshots", "damaged");
 
     private static final String RING = "ring/decided";
 

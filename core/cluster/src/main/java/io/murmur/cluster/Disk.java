@@ -101,6 +101,9 @@ public interface Disk {
             }
         }
 
+        /** Continues at the start of the file, like {@link Disk#overwrite}. Append at least as many bytes as before. */
+        void rewind() throws IOException;
+
         /** Returns the number of bytes appended. */
         long size();
     }

@@ -33,6 +33,11 @@ class DiskTest {
         }
 
         @Override
+        public void rewind() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void close() {}
     }
 

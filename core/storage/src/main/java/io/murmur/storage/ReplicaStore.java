@@ -14,6 +14,7 @@ import io.murmur.storage.compaction.CompactionStrategy;
 import io.murmur.storage.compaction.Garbage;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.compaction.TombstonePurge;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.log.CommitLog;
 import io.murmur.storage.log.LogBatch;
 import io.murmur.storage.log.LogReplay;
@@ -67,6 +68,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final StoreThreads threads;
     private final SsTableSet tables;
     private final CommitLog log;
+    private final ProgressFile progress;
     private final List<ShardStore> shards = new ArrayList<>();
     private final StoreCounters counters = new StoreCounters();
     private final SlotMetadata slotMetadata;
@@ -94,8 +96,9 @@ public final class ReplicaStore implements AutoCloseable {
         this.settings = settings;
         this.threads = threads;
         this.space = new DiskSpace(disk, settings.freeDiskFloor(), this::reclaimSpace);
-        Manifest manifest = new Manifest(disk, fatal);
-        this.slotMetadata = SlotMetadata.open(disk, fatal, manifest.checkVersion());
+        this.progress = new ProgressFile(disk);
+        Manifest manifest = new Manifest(disk, fatal, progress);
+        this.slotMetadata = SlotMetadata.open(disk, fatal, progress, manifest.checkVersion());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
         DamageHandler damageHandler = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
         SlotMetadataWriter metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
@@ -125,18 +128,21 @@ public final class ReplicaStore implements AutoCloseable {
         }
         LogReplay.Replayed replayed = LogReplay.replay(
                 disk,
+                progress,
                 (segment, write) -> shards.get(
                                 settings.shardOfSlot().applyAsInt(write.key().slot()))
                         .replay(segment, write));
         if (!replayed.damage().isEmpty()) {
             replayed = quarantineLog(disk, replayed);
         }
+        progress.setLog(replayed.segments().isEmpty() ? 0 : replayed.segments().getFirst(), replayed.end());
         // No rebuild has started yet.
         slotMetadata.resetRebuildState();
         CommitLog.Callbacks callbacks = new CommitLog.Callbacks(
                 this::onBatchDone, this::oldestNeededSegment, this::flushOldMemtables, this::segmentsDeleted);
         this.log = new CommitLog(
                 disk,
+                progress,
                 settings.logSegmentBytes(),
                 () -> logSegments() + EXTRA_LOG_FILES,
                 space,
@@ -246,6 +252,14 @@ public final class ReplicaStore implements AutoCloseable {
      */
     public void recycleLogSegments(RandomGenerator salts) {
         log.startRecycling(salts);
+    }
+
+    /**
+     * Starts to maintain the {@link ProgressFile}. Call it once the cluster has version 6, because an older release
+     * would change the other files without it. Thread-safe.
+     */
+    public void recordProgress() {
+        threads.log().execute(progress::enable);
     }
 
     /** Sets the rule that selects the values to accept below the free-disk floor. By default, there are none. */
@@ -476,5 +490,6 @@ public final class ReplicaStore implements AutoCloseable {
         });
         done.join();
         tables.close();
+        progress.close();
     }
 }

@@ -5,14 +5,18 @@ import static io.murmur.storage.StorageContract.live;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
+import io.murmur.simulation.SimulatedCrash;
+import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.log.LogOffsets;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +54,7 @@ class FaultTest {
 
     @Test
     void writeIsInvisibleUntilDurable() {
+        bench.threads.runUntilIdle();
         List<WriteOutcome> result = bench.startWrite(key(1), live(10, 20), Durability.FSYNC);
 
         // The log thread has not run yet, so the failure hits this write's fsync.
@@ -204,6 +209,69 @@ class FaultTest {
         bench.start();
 
         assertThat(bench.store.damage()).hasSize(1).first().asString().contains("missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "-1, 1", "0, 100"})
+    void detectsMissingSegmentsAtEitherEnd(int from, int count) throws IOException {
+        bench = new SeededStore(TestSettings.logOnly());
+        bench.fill(30, 100);
+        List<String> segments = bench.files("log", ".log");
+        segments.stream()
+                .skip(Math.floorMod(from, segments.size()))
+                .limit(count)
+                .forEach(bench.disk::delete);
+
+        for (int start = 0; start < 2; start++) {
+            bench.start();
+            assertThat(faultOf(bench.read(key(1)))).isEqualTo(StorageFault.DAMAGED);
+        }
+    }
+
+    @Test
+    void detectsLossOfLastRecord() throws IOException {
+        bench.fill(1, 100);
+        String segment = bench.files("log", ".log").getLast();
+        byte[] shorter = DiskFiles.readAll(bench.disk, segment);
+        bench.fill(1, 200);
+        replace(segment, shorter);
+
+        bench.start();
+
+        assertThat(faultOf(bench.read(key(0)))).isEqualTo(StorageFault.DAMAGED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"manifest/manifest", "slots/slotMetadata"})
+    void failsToOpenWithOlderMetadata(String name) throws IOException {
+        byte[] older = DiskFiles.readAll(bench.disk, name);
+        bench.fill(100, 100);
+        bench.raise(1);
+        List<String> tables = bench.files("tables", "");
+        replace(name, older);
+
+        assertThatThrownBy(bench::start).isInstanceOf(IOException.class).hasMessageContainingAll("older", name);
+        assertThat(bench.files("tables", "")).isEqualTo(tables);
+    }
+
+    @Test
+    void crashAtAnyStepIsNotMistakenForDamage() throws IOException {
+        for (int step = 1; step < 150; step++) {
+            long timestamp = 1_000L * step;
+            bench.disk.crashInside(step);
+            assertThatThrownBy(() -> bench.fill(1_000, timestamp)).isInstanceOf(SimulatedCrash.class);
+
+            bench.powerCut();
+
+            assertThat(bench.store.damage()).as("step %d", step).isEmpty();
+        }
+    }
+
+    private void replace(String name, byte[] content) throws IOException {
+        bench.disk.delete(name);
+        try (Disk.Appender file = bench.disk.create(name)) {
+            file.appendDurably(ByteBuffer.wrap(content));
+        }
     }
 
     @Test

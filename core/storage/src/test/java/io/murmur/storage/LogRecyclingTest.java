@@ -12,6 +12,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.SimulatedCrash;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.log.ForgedRecords;
 import io.murmur.storage.log.LogOffsets;
 import io.murmur.storage.log.LogReplay;
@@ -94,7 +95,8 @@ class LogRecyclingTest {
         }
         List<Key> replayed = new ArrayList<>();
 
-        LogReplay.Replayed result = LogReplay.replay(bench.disk, (segment, write) -> replayed.add(write.key()));
+        LogReplay.Replayed result = LogReplay.replay(
+                bench.disk, new ProgressFile(bench.disk), (segment, write) -> replayed.add(write.key()));
 
         assertThat(result.damage()).isNotEmpty();
         assertThat(replayed).doesNotContain(FORGED);

@@ -46,6 +46,7 @@ final class SeededStore {
         ReplicaStore opened =
                 ReplicaStore.open(settings, faults, threads, threads.threads(), (reason, cause) -> fatal.add(reason));
         opened.recycleLogSegments(salts);
+        opened.recordProgress();
         return opened;
     }
 

@@ -7,6 +7,7 @@ import io.murmur.model.InvariantError;
 import io.murmur.simulation.SimulatedDisk;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import io.murmur.storage.compaction.TombstonePurge;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.slot.SlotMetadata;
 import io.murmur.storage.slot.SlotMetadataWriter;
@@ -27,7 +28,8 @@ class ShardPurgeBoundariesTest implements ShardPurgeBoundaries.Host {
     @Test
     void onlyDamageMayLowerBoundary() throws IOException {
         SeededThreads threads = new SeededThreads(new Random(1), 1);
-        SlotMetadata metadata = SlotMetadata.open(new SimulatedDisk(new Random(1)), (reason, cause) -> {}, false);
+        SimulatedDisk disk = new SimulatedDisk(new Random(1));
+        SlotMetadata metadata = SlotMetadata.open(disk, (reason, cause) -> {}, new ProgressFile(disk), false);
         ShardPurgeBoundaries boundaries = new ShardPurgeBoundaries(
                 0,
                 metadata,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.BackgroundJobs;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.runtime.StoreThreads;
@@ -35,8 +36,9 @@ class SsTableReadsTest {
     SsTableReadsTest() throws IOException {
         Disk disk = new SimulatedDisk(new Random(1));
         StoreCounters counters = new StoreCounters();
-        Manifest manifest = new Manifest(disk, TestSettings.FAIL_ON_FATAL);
-        SlotMetadata slots = SlotMetadata.open(disk, TestSettings.FAIL_ON_FATAL, manifest.checkVersion());
+        ProgressFile progress = new ProgressFile(disk);
+        Manifest manifest = new Manifest(disk, TestSettings.FAIL_ON_FATAL, progress);
+        SlotMetadata slots = SlotMetadata.open(disk, TestSettings.FAIL_ON_FATAL, progress, manifest.checkVersion());
         SsTableSet tables = SsTableSet.open(disk, manifest, counters, slots);
         StoreThreads threads =
                 new StoreThreads(shard.log(), workers::add, shard.background(), List.of(shard.shard(0)), shard);

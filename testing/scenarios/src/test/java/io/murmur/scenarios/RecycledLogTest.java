@@ -164,11 +164,11 @@ class RecycledLogTest {
         }
 
         boolean hasAcknowledgedWrites() {
-            assertThat(world.violations()).isEmpty();
-            return acknowledged.stream().allMatch(key -> {
-                List<ReadOutcome> outcome = call(key, (storage, callback) -> storage.read(key, callback));
-                return ((ReadOutcome.Found) outcome.getFirst()).cell() != null;
-            });
+            return world.violations().isEmpty()
+                    && acknowledged.stream().allMatch(key -> {
+                        List<ReadOutcome> outcome = call(key, (storage, callback) -> storage.read(key, callback));
+                        return ((ReadOutcome.Found) outcome.getFirst()).cell() != null;
+                    });
         }
 
         /** Runs a storage operation and the flushes that it causes. Returns no outcome if the node crashes first. */

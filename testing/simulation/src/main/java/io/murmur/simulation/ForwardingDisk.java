@@ -101,6 +101,11 @@ public abstract class ForwardingDisk implements Disk {
         }
 
         @Override
+        public void rewind() throws IOException {
+            file.rewind();
+        }
+
+        @Override
         public void close() throws IOException {
             file.close();
         }

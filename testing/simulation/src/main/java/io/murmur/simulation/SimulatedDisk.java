@@ -298,6 +298,12 @@ public final class SimulatedDisk implements Disk {
         }
 
         @Override
+        public void rewind() throws IOException {
+            requireUsable();
+            file.rewindUnsynced();
+        }
+
+        @Override
         public void close() {
             if (!closed && generation == currentGeneration) {
                 file.truncate();

@@ -16,6 +16,7 @@ final class SimulatedFile {
     private byte[] old = {};
 
     private boolean isTruncated;
+    private boolean isRewritten;
     private final List<LostRange> lost = new ArrayList<>();
 
     /** A byte range whose fsync failed. */
@@ -36,6 +37,16 @@ final class SimulatedFile {
         syncedSize = 0;
         isTruncated = false;
         lost.clear();
+    }
+
+    /** Like {@link #rewind}, but a crash often restores all of the content that was last synced. */
+    void rewindUnsynced() {
+        if (syncedSize == size) {
+            rewind();
+        }
+        size = 0;
+        syncedSize = 0;
+        isRewritten = true;
     }
 
     /** Drops the old content after the appended bytes. A crash before the next fsync restores it. */
@@ -77,7 +88,8 @@ final class SimulatedFile {
 
     /** Simulates a power loss: preserves the synced bytes and a random part of the rest. */
     void crash(RandomGenerator random, double holeProbability) {
-        int survivingSize = syncedSize + random.nextInt(size - syncedSize + 1);
+        int survivingSize =
+                isRewritten && random.nextBoolean() ? syncedSize : syncedSize + random.nextInt(size - syncedSize + 1);
         if (survivingSize > syncedSize && random.nextDouble() < holeProbability) {
             int from = syncedSize + random.nextInt(survivingSize - syncedSize);
             revert(from, from + random.nextInt(survivingSize - from) + 1);

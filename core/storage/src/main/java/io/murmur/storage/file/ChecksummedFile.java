@@ -18,6 +18,20 @@ public final class ChecksummedFile {
     private final Fatal fatal;
     private final String name;
     private final String description;
+    private final CurrentVersion current;
+    private int preparedChecksum;
+
+    /** Remembers, in another place, which version of the file is the current one. */
+    public interface CurrentVersion {
+        /** Remembers nothing, and accepts every version. */
+        CurrentVersion ANY = checksum -> true;
+
+        /** Records a durable version as the current one. Returns false instead if another one is recorded. */
+        boolean adopt(int checksum);
+
+        /** Durably forgets the current version, which is about to be replaced. */
+        default void forget() throws IOException {}
+    }
 
     /**
      * Creates a handle without accessing the disk.
@@ -25,11 +39,12 @@ public final class ChecksummedFile {
      * @param name the file name, including its directory
      * @param description describes the file in error messages
      */
-    public ChecksummedFile(Disk disk, Fatal fatal, String name, String description) {
+    public ChecksummedFile(Disk disk, Fatal fatal, String name, String description, CurrentVersion current) {
         this.disk = disk;
         this.fatal = fatal;
         this.name = name;
         this.description = description;
+        this.current = current;
     }
 
     /** The content of the file, with the body positioned at its first byte. */
@@ -52,7 +67,7 @@ public final class ChecksummedFile {
      * and fsync.
      *
      * @param remedy advice appended to the error message
-     * @throws IOException if the file is unreadable or damaged
+     * @throws IOException if the file is unreadable, damaged or not the current version
      */
     public Content read(String remedy) throws IOException {
         disk.syncFolder(folder());
@@ -60,7 +75,11 @@ public final class ChecksummedFile {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (bytes.length >= HEADER_BYTES) {
             long magic = in.getLong();
-            if (in.getInt() == checksum(bytes)) {
+            int checksum = checksum(bytes);
+            if (in.getInt() == checksum) {
+                if (!current.adopt(checksum)) {
+                    throw new IOException(description + " is older or newer than the other files" + remedy);
+                }
                 return new Content(magic, in.slice());
             }
         }
@@ -75,12 +94,14 @@ public final class ChecksummedFile {
     public void prepare(long magic, byte[] body) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + body.length);
         bytes.position(HEADER_BYTES).put(body).flip();
-        bytes.putLong(0, magic).putInt(Long.BYTES, checksum(bytes.array()));
+        preparedChecksum = checksum(bytes.array());
+        bytes.putLong(0, magic).putInt(Long.BYTES, preparedChecksum);
         disk.delete(temporary());
         try (Disk.Appender file = disk.create(temporary())) {
             file.append(bytes);
             file.sync();
         }
+        current.forget();
     }
 
     /**
@@ -98,6 +119,7 @@ public final class ChecksummedFile {
                     e);
             throw e;
         }
+        current.adopt(preparedChecksum);
     }
 
     private static int checksum(byte[] bytes) {

@@ -276,6 +276,12 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
 
         @Override
+        public void rewind() throws IOException {
+            channel.position(0);
+            size = 0;
+        }
+
+        @Override
         public void close() throws IOException {
             try (channel) {
                 if (preallocatedEnd > size && channel.isOpen()) {

@@ -3,9 +3,11 @@ package io.murmur.storage.log;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Storage.StorageFault;
+import io.murmur.cluster.message.LogPosition;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
 import io.murmur.storage.cell.Timestamps;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.DiskSpace;
 import io.murmur.storage.runtime.StoreCounters;
 import java.io.IOException;
@@ -52,6 +54,7 @@ public final class CommitLog {
     private static final int SMALL_GROUP_BYTES = 32 << 10;
 
     private final Disk disk;
+    private final ProgressFile progress;
     private final int segmentBytes;
     private final Clock clock;
     private final Executor executor;
@@ -94,6 +97,7 @@ public final class CommitLog {
      */
     public CommitLog(
             Disk disk,
+            ProgressFile progress,
             int segmentBytes,
             IntSupplier maxFiles,
             DiskSpace space,
@@ -104,6 +108,7 @@ public final class CommitLog {
             LogReplay.Replayed replayed,
             Callbacks callbacks) {
         this.disk = disk;
+        this.progress = progress;
         this.segmentBytes = segmentBytes;
         this.clock = clock;
         this.executor = executor;
@@ -280,6 +285,7 @@ public final class CommitLog {
         }
         syncedLength = current.size();
         counters.recordLogSync(clock.monotonicNanos() - start);
+        progress.extendLog(new LogPosition(segment, validLength));
         return true;
     }
 
@@ -419,6 +425,9 @@ public final class CommitLog {
         }
         long oldest = Math.min(oldestNeededSegment.getAsLong(), segment);
         try {
+            if (!segments.isEmpty() && segments.get(0) < oldest) {
+                progress.setLog(oldest, progress.logEnd());
+            }
             while (!segments.isEmpty() && segments.get(0) < oldest) {
                 spares.retire(nameOf(segments.get(0)), segments.size(), salts != null);
                 segments.remove(0);

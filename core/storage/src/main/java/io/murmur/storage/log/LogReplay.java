@@ -2,8 +2,10 @@ package io.murmur.storage.log;
 
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.cluster.message.LogPosition;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.file.DiskFiles;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.file.Quarantine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +17,7 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.LongStream;
 
 /** Replays the commit log at startup, and detects damaged or missing segments. */
 public final class LogReplay {
@@ -44,7 +46,12 @@ public final class LogReplay {
             long validLengthOfLast,
             List<String> damage,
             Set<Long> damaged,
-            long promised) {}
+            long promised) {
+        /** Returns the position after the last valid record. */
+        public LogPosition end() {
+            return new LogPosition(lastSegment, Math.max(0, validLengthOfLast));
+        }
+    }
 
     private final Sink sink;
     private final List<String> damage = new ArrayList<>();
@@ -55,14 +62,20 @@ public final class LogReplay {
     }
 
     /** Passes every readable write to the sink, and reports any loss of acknowledged data. */
-    public static Replayed replay(Disk disk, Sink sink) throws IOException {
-        return new LogReplay(sink).replay(disk);
+    public static Replayed replay(Disk disk, ProgressFile progress, Sink sink) throws IOException {
+        return new LogReplay(sink).replay(disk, progress);
     }
 
-    private Replayed replay(Disk disk) throws IOException {
+    private Replayed replay(Disk disk, ProgressFile progress) throws IOException {
         Set<Long> damaged = new HashSet<>();
         SpareSegments.deleteLeftovers(disk);
         List<Long> segments = segments(disk);
+        LogPosition synced = progress.logEnd();
+        // The loop below finds the gaps between these two.
+        LongStream.of(progress.firstSegment(), Math.max(progress.firstSegment(), synced.segment()))
+                .distinct()
+                .filter(needed -> needed > 0 && !segments.contains(needed))
+                .forEach(needed -> damage.add("log segment " + needed + " is missing"));
         if (!segments.isEmpty()) {
             // The previous process may have deleted a segment without syncing. It must not reappear after later
             // deletions.
@@ -73,13 +86,13 @@ public final class LogReplay {
         for (int i = 0; i < segments.size(); i++) {
             long segment = segments.get(i);
             byte[] bytes = next;
-            @Nullable Long lengthInNextHeader = null;
+            long syncedLength = segment == synced.segment() ? synced.offset() : 0;
             if (i + 1 < segments.size()) {
                 long following = segments.get(i + 1);
                 next = DiskFiles.readAll(disk, CommitLog.nameOf(following));
                 if (following == segment + 1) {
                     LogFormat.Header header = LogFormat.headerOf(next, following);
-                    lengthInNextHeader = header == null ? null : header.previousSegmentLength();
+                    syncedLength = header == null ? syncedLength : header.previousSegmentLength();
                 } else {
                     // Segments are deleted oldest first, with an fsync after each, so a gap means damage.
                     damage.add("log segments " + (segment + 1) + " to " + (following - 1) + " are missing");
@@ -87,7 +100,7 @@ public final class LogReplay {
             }
             long previousLength = validLengthOfLast;
             int damagesBefore = damage.size();
-            validLengthOfLast = replaySegment(segment, bytes, lengthInNextHeader);
+            validLengthOfLast = replaySegment(segment, bytes, syncedLength);
             boolean isIntact = damage.size() == damagesBefore;
             if (!isIntact) {
                 damaged.add(segment);
@@ -148,7 +161,7 @@ public final class LogReplay {
     }
 
     /** Replays a segment, and returns the length of its valid prefix. */
-    private int replaySegment(long segment, byte[] bytes, @Nullable Long lengthInNextHeader) throws IOException {
+    private int replaySegment(long segment, byte[] bytes, long syncedLength) throws IOException {
         int at = LogFormat.HEADER_BYTES;
         LogFormat.Header header = LogFormat.headerOf(bytes, segment);
         // A reused file gets its name only after its new header is durable. A bad header thus means damage, or a new
@@ -168,9 +181,8 @@ public final class LogReplay {
                 at = found.end();
             }
         }
-        long durableLength = lengthInNextHeader == null ? 0 : lengthInNextHeader;
-        durableLength = Math.max(
-                durableLength,
+        long durableLength = Math.max(
+                syncedLength,
                 LogFormat.maxSyncedLengthAfter(bytes, at, segmentId.isPresent() ? isSegmentId : hasNumber));
         if (at < durableLength) {
             damage.add(

@@ -7,6 +7,7 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
 import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.file.DiskFiles;
+import io.murmur.storage.file.ProgressFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -37,8 +38,8 @@ public final class SlotMetadata {
 
     private static final String NAME = "slots/slotMetadata";
     private static final long MAGIC = 0x4D75_726D_536C_6F31L;
-    private static final String REMEDY = ", so the purge boundaries and pending rebuilds are unknown;" + " restore "
-            + NAME + " from a copy, or start this node with an empty data directory";
+    private static final String REMEDY = ", so the purge boundaries and pending rebuilds are unknown;"
+            + " restore the latest " + NAME + ", or start this node with an empty data directory";
 
     /** Also the lock for writing. Acquire it before the lock on {@code this}. */
     private final ChecksummedFile file;
@@ -66,8 +67,9 @@ public final class SlotMetadata {
     /** A data loss in a range of slots, and its cause. */
     private record Loss(int firstSlot, int lastSlot, String cause) {}
 
-    private SlotMetadata(Disk disk, Fatal fatal) {
-        this.file = new ChecksummedFile(disk, fatal, NAME, "the slot metadata file");
+    private SlotMetadata(Disk disk, Fatal fatal, ProgressFile progress) {
+        this.file = new ChecksummedFile(
+                disk, fatal, NAME, "the slot metadata file", progress.versionOf(ProgressFile.Metadata.SLOTS));
     }
 
     /**
@@ -76,8 +78,9 @@ public final class SlotMetadata {
      * @param mustExist whether the store has been opened before, so that a missing file is an error
      * @throws IOException if the file is unreadable, damaged or unexpectedly missing
      */
-    public static SlotMetadata open(Disk disk, Fatal fatal, boolean mustExist) throws IOException {
-        SlotMetadata slotMetadata = new SlotMetadata(disk, fatal);
+    public static SlotMetadata open(Disk disk, Fatal fatal, ProgressFile progress, boolean mustExist)
+            throws IOException {
+        SlotMetadata slotMetadata = new SlotMetadata(disk, fatal, progress);
         if (slotMetadata.file.exists()) {
             slotMetadata.read();
         } else if (mustExist) {

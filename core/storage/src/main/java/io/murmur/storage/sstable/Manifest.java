@@ -4,6 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.storage.file.ChecksummedFile;
 import io.murmur.storage.file.DiskFiles;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.log.CommitLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,15 +22,16 @@ public final class Manifest {
 
     private static final String NAME = "manifest/manifest";
     private static final long MAGIC = 0x4D75_726D_4D61_6E34L;
-    private static final String REMEDY = ", so the live SSTables are unknown; restore " + NAME
-            + " from a copy, or start this node with an empty data directory";
+    private static final String REMEDY = ", so the live SSTables are unknown; restore the latest " + NAME
+            + ", or start this node with an empty data directory";
 
     private final Disk disk;
     private final ChecksummedFile file;
 
-    public Manifest(Disk disk, Fatal fatal) {
+    public Manifest(Disk disk, Fatal fatal, ProgressFile progress) {
         this.disk = disk;
-        this.file = new ChecksummedFile(disk, fatal, NAME, "the manifest");
+        this.file = new ChecksummedFile(
+                disk, fatal, NAME, "the manifest", progress.versionOf(ProgressFile.Metadata.MANIFEST));
     }
 
     /**

@@ -11,6 +11,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.file.FileDisk;
+import io.murmur.storage.file.ProgressFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -33,7 +34,8 @@ class LogPreallocationTest {
             assertThat(Files.size(folder.resolve(CommitLog.nameOf(2)))).isGreaterThan(second.size());
             List<KeyedCell> found = new ArrayList<>();
 
-            LogReplay.Replayed replayed = LogReplay.replay(disk, (segment, write) -> found.add(write));
+            LogReplay.Replayed replayed =
+                    LogReplay.replay(disk, new ProgressFile(disk), (segment, write) -> found.add(write));
 
             assertThat(found).hasSize(2 * RECORDS);
             assertThat(replayed.damage()).isEmpty();

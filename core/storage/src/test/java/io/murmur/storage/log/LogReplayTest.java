@@ -8,6 +8,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.simulation.SimulatedDisk;
+import io.murmur.storage.file.ProgressFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ class LogReplayTest {
 
     private List<KeyedCell> replay() throws IOException {
         List<KeyedCell> writes = new ArrayList<>();
-        damage = LogReplay.replay(disk, (segment, write) -> writes.add(write)).damage();
+        damage = LogReplay.replay(disk, new ProgressFile(disk), (segment, write) -> writes.add(write))
+                .damage();
         return writes;
     }
 
@@ -94,10 +96,12 @@ class LogReplayTest {
     void promiseSurvivesDiscardedSegments() throws IOException {
         write(LogFormat.header(1, -1, 5_000), LogFormat.HEADER_BYTES);
 
-        LogReplay.discardSegments(disk, LogReplay.replay(disk, (segment, write) -> {}));
+        LogReplay.discardSegments(disk, LogReplay.replay(disk, new ProgressFile(disk), (segment, write) -> {}));
         disk.crash();
 
-        assertThat(LogReplay.replay(disk, (segment, write) -> {}).promised()).isEqualTo(5_000);
+        assertThat(LogReplay.replay(disk, new ProgressFile(disk), (segment, write) -> {})
+                        .promised())
+                .isEqualTo(5_000);
     }
 
     @Test
@@ -108,7 +112,9 @@ class LogReplayTest {
         replay();
         disk.delete(CommitLog.nameOf(1));
 
-        assertThat(LogReplay.replay(disk, (segment, write) -> {}).promised()).isEqualTo(5_000);
+        assertThat(LogReplay.replay(disk, new ProgressFile(disk), (segment, write) -> {})
+                        .promised())
+                .isEqualTo(5_000);
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.storage.file.FileDisk;
+import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.runtime.StoreCounters;
 import io.murmur.storage.slot.SlotMetadata;
 import java.io.IOException;
@@ -74,8 +75,9 @@ class SsTableTest {
                 }
             };
             Fatal fatal = (reason, cause) -> fail(reason);
-            Manifest manifest = new Manifest(disk, fatal);
-            SlotMetadata slots = SlotMetadata.open(disk, fatal, manifest.checkVersion());
+            ProgressFile progress = new ProgressFile(disk);
+            Manifest manifest = new Manifest(disk, fatal, progress);
+            SlotMetadata slots = SlotMetadata.open(disk, fatal, progress, manifest.checkVersion());
             SsTableSet tables = SsTableSet.open(disk, manifest, new StoreCounters(), slots);
             for (int count = 0; count < 2; count++) {
                 SsTableWriter writer =
