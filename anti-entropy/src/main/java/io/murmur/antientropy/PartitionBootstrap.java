@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class PartitionBootstrap implements BootstrapTask {
 
     private final Map<NodeId, Integer> failures = new TreeMap<>();
     private final boolean wasDamaged;
+    private final BooleanSupplier isLossAccepted;
     private long purgeBoundaryMillis = PurgeBoundaries.NONE;
     private @Nullable MerkleDiff session;
     private int retries;
@@ -59,6 +61,7 @@ final class PartitionBootstrap implements BootstrapTask {
             SyncContext context,
             int partition,
             SyncCounters counters,
+            BooleanSupplier isLossAccepted,
             Consumer<BootstrapResult> callback,
             Consumer<PartitionBootstrap> onEnded) {
         this.context = context;
@@ -67,6 +70,7 @@ final class PartitionBootstrap implements BootstrapTask {
         this.since = ring.ownershipEpoch(partition);
         this.wasDamaged = isDamaged(ring);
         this.counters = counters;
+        this.isLossAccepted = isLossAccepted;
         this.callback = callback;
         this.onEnded = onEnded;
     }
@@ -113,6 +117,7 @@ final class PartitionBootstrap implements BootstrapTask {
                         coveredReplicas(ring),
                         context.replicas().counts())
                 && !awaitsAllSources(ring);
+        isEnough |= wasDamaged && isLossAccepted.getAsBoolean();
         int failed = source == null ? 0 : failures.getOrDefault(source, 0);
         if (source != null && failed == 0) {
             read(ring, source);

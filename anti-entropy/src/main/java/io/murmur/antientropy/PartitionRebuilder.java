@@ -21,6 +21,7 @@ final class PartitionRebuilder {
     private final SyncContext context;
     private final BiConsumer<Integer, Consumer<BootstrapTask.BootstrapResult>> catchUp;
     private final Set<Integer> running = new HashSet<>();
+    private final Set<Integer> acceptedLosses = new HashSet<>();
     private int failures;
 
     /**
@@ -44,12 +45,17 @@ final class PartitionRebuilder {
         for (int partition = context.settings().shard(); partition < ring.partitions(); partition += step) {
             int first = ring.firstSlot(partition);
             int last = first + ring.slotsPerPartition() - 1;
-            if (running.contains(partition) || !replica.isDamaged(first, last)) {
+            if (!replica.isDamaged(first, last)) {
+                acceptedLosses.remove(partition);
+                continue;
+            }
+            if (running.contains(partition)) {
                 continue;
             }
             if (ring.isOwner(context.environment().self(), partition, ring.replicas())) {
                 rebuild(ring, partition);
             } else {
+                acceptedLosses.remove(partition);
                 replica.rebuild().markRebuilt(first, last, () -> {});
             }
         }
@@ -62,8 +68,8 @@ final class PartitionRebuilder {
         if (smallestReplicaSet.equals(List.of(context.environment().self()))) {
             LOG.error(
                     "partition {}: a damaged file held the only copy of keys in single-replica caches."
-                            + " Requests for its slots are rejected permanently. To accept the data loss,"
-                            + " replace this node or start it with an empty data directory",
+                            + " Requests for its slots are rejected. To accept the data loss,"
+                            + " run './murmur accept-loss'",
                     partition);
         }
         catchUp.accept(partition, outcome -> {
@@ -71,6 +77,7 @@ final class PartitionRebuilder {
             switch (outcome) {
                 case BootstrapTask.CaughtUp ignored -> {
                     failures = 0;
+                    acceptedLosses.remove(partition);
                     LOG.info("partition {} has been rebuilt", partition);
                 }
                 case BootstrapTask.Failed failed -> {
@@ -83,5 +90,15 @@ final class PartitionRebuilder {
 
     int running() {
         return running.size();
+    }
+
+    /** Accepts the loss in each partition that is damaged now, until that partition is rebuilt. */
+    void acceptLoss() {
+        startIfDue();
+        acceptedLosses.addAll(running);
+    }
+
+    boolean isLossAccepted(int partition) {
+        return acceptedLosses.contains(partition);
     }
 }

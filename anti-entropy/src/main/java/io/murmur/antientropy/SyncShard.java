@@ -159,8 +159,13 @@ public final class SyncShard {
      * @param callback called once, after this method returns, unless the task is cancelled
      */
     public BootstrapTask catchUp(int partition, Consumer<BootstrapTask.BootstrapResult> callback) {
-        PartitionBootstrap sync =
-                new PartitionBootstrap(context, partition, counters.newChild(), callback, running::remove);
+        PartitionBootstrap sync = new PartitionBootstrap(
+                context,
+                partition,
+                counters.newChild(),
+                () -> rebuilds.isLossAccepted(partition),
+                callback,
+                running::remove);
         running.add(sync);
         sync.start();
         return sync;
@@ -215,6 +220,11 @@ public final class SyncShard {
      */
     public void handOver(Ring ring, CacheRange range, Duration hintWindow, Consumer<Boolean> callback) {
         new Handover(context, ring, range, hintWindow, callback).start();
+    }
+
+    /** Lets the rebuilds of the currently damaged partitions complete with the sources that are available. */
+    public void acceptLoss() {
+        rebuilds.acceptLoss();
     }
 
     /** Discards the cached digests and key counts of a range from which cells have been removed. */

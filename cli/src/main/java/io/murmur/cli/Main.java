@@ -1,6 +1,7 @@
 package io.murmur.cli;
 
 import io.murmur.cli.admin.AbortCommand;
+import io.murmur.cli.admin.AcceptLossCommand;
 import io.murmur.cli.admin.BackupCommand;
 import io.murmur.cli.admin.CacheCommand;
 import io.murmur.cli.admin.ExportCommand;
@@ -77,6 +78,7 @@ public final class Main extends Subcommand {
             RemoveCommand.class,
             ReplaceCommand.class,
             RecoverCommand.class,
+            AcceptLossCommand.class,
             MoveCommand.class,
             ReplicasCommand.class,
             AbortCommand.class,

@@ -25,6 +25,7 @@ import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.InspectMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.cluster.message.PubSubMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
@@ -119,6 +120,8 @@ public final class Engine implements Receiver {
     private final PageStore pages;
     private final @Nullable Membership membership;
     private final RingSource rings;
+    private final PeerGate gate;
+    private final RollbackDetector rollbacks;
     private final ChangeTracker changes;
     private final ChangeJournals journals;
     private final InvalidationFeeds invalidations;
@@ -165,6 +168,17 @@ public final class Engine implements Receiver {
                         environment.shards().get(0).loop().timers()),
                 environment.fatal());
         this.rings = environment.control().ring() == null ? new AgreedRing() : suppliedRing(environment.control());
+        this.gate = new PeerGate(
+                settings.self().id(),
+                storedRing == null,
+                (from, message) -> loops.getFirst().execute(() -> receive(from, message)));
+        this.rollbacks = new RollbackDetector(
+                settings.membership(),
+                environment,
+                rings,
+                store,
+                gate,
+                () -> shards.forEach(shard -> shard.loop().execute(shard.sync()::acceptLoss)));
         this.router = new ShardRouter(shards, settings.store().shardOfSlot(), this::ring);
         FeedEnvironment feeds = new FeedEnvironment(
                 settings.self().id(),
@@ -188,7 +202,18 @@ public final class Engine implements Receiver {
         NodeSizes sizes = new NodeSizes();
         for (int index = 0; index < environment.shards().size(); index++) {
             shards.add(new EngineShard(
-                    index, settings, environment, testHooks, rings, clocks, uptimes, sizes, store, pages, waiters));
+                    index,
+                    settings,
+                    environment,
+                    gate.restrict(environment.shards().get(index)),
+                    testHooks,
+                    rings,
+                    clocks,
+                    uptimes,
+                    sizes,
+                    store,
+                    pages,
+                    waiters));
         }
         for (EngineShard shard : shards) {
             shard.quorum().setRouter(testHooks.router(router.from(shard)));
@@ -409,6 +434,7 @@ public final class Engine implements Receiver {
             settings.membership().caches().adopt(next);
             ring = next;
             listener.adopted(next);
+            rollbacks.ringChanged();
             notifyShards();
         }
 
@@ -524,6 +550,11 @@ public final class Engine implements Receiver {
         control.run(() -> membership().recover(lost, isConfirmed, callback));
     }
 
+    /** Lets all reachable nodes complete their pending rebuilds, even if too few intact replicas are available. */
+    public void acceptLoss() {
+        control.run(rollbacks::acceptLoss);
+    }
+
     // ---- incoming messages
 
     /**
@@ -541,6 +572,7 @@ public final class Engine implements Receiver {
     /** Reports that a connection to a node has been opened. Call it on the control thread. */
     public void connected(NodeId node) {
         control.checkCurrent();
+        rollbacks.ask(node);
         clocks.connected(node);
         if (membership != null) {
             membership.connected(node);
@@ -554,6 +586,13 @@ public final class Engine implements Receiver {
             if (message instanceof GossipMessage.Syn || message instanceof RingMessage.FetchRing) {
                 control.run(() -> membership().notifyFenced(from, current));
             }
+            return;
+        }
+        if (gate.blocks(from, message)) {
+            control.run(() -> {
+                gate.deliverLater(from, message);
+                rollbacks.ask(from);
+            });
             return;
         }
         silentPeers.receivedFrom(from, message);
@@ -619,11 +658,23 @@ public final class Engine implements Receiver {
             case TrackingMessage.Watch watch -> withWatcher(watch.key(), watcher -> watcher.receive(from, watch));
             case TrackingMessage.KeyVersion report ->
                 withWatcher(report.key(), watcher -> watcher.receive(from, report));
-            case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
+            case GossipMessage gossip ->
+                control.run(() -> {
+                    membership().receive(from, gossip);
+                    if (gossip instanceof GossipMessage.Pong pong) {
+                        rollbacks.receive(from, pong);
+                    }
+                });
+            case ProgressMessage progress -> control.run(() -> rollbacks.receive(from, progress));
             case FullCaches full -> shards.forEach(shard -> shard.quorum().receive(from, full));
             case VersionMessage version -> control.run(() -> membership().receive(from, version));
             case ClockMessage time -> control.run(() -> clocks.receive(from, time));
-            case RingMessage ringMessage -> control.run(() -> membership().receive(from, ringMessage));
+            case RingMessage ringMessage ->
+                control.run(() -> {
+                    if (!PeerGate.isVoteRequest(ringMessage) || !rollbacks.isRebuilding()) {
+                        membership().receive(from, ringMessage);
+                    }
+                });
             case ClientRequest ignored -> LOG.error("ignoring a client request sent by a node: {}", message);
             case PubSubMessage pubSub -> pubSubListener.accept(from, pubSub);
             case InspectMessage inspect -> inspectListener.accept(from, inspect);

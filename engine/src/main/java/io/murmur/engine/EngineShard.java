@@ -105,6 +105,7 @@ public final class EngineShard {
             int index,
             EngineSettings settings,
             EngineEnvironment environment,
+            ShardEnvironment shardEnvironment,
             EngineTestHooks testHooks,
             RingSource rings,
             ClockMonitor clocks,
@@ -113,7 +114,7 @@ public final class EngineShard {
             ReplicaStore store,
             PageStore pages,
             KeyWaiters waiters) {
-        ShardEnvironment shardEnvironment = environment.shards().get(index);
+
         NodeId self = settings.self().id();
         this.index = index;
         this.loop = shardEnvironment.loop();

@@ -6,6 +6,7 @@ import io.murmur.gossip.Gossiper;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.IdentityClaim;
@@ -95,7 +96,8 @@ public final class NodeIdentities {
                         member == null ? null : member.address(),
                         currentGossiper.endpoint(node),
                         isSelf || connected.test(node),
-                        timeReceivingGossip()));
+                        timeReceivingGossip(),
+                        currentRing != null && currentRing.version() >= ClusterVersion.V6));
     }
 
     /** Returns the address of the first peer whose handshake contained a cluster id, or null. */

@@ -10,6 +10,7 @@ import io.murmur.engine.EngineShard;
 import io.murmur.engine.EngineTestHooks;
 import io.murmur.engine.Receiver;
 import io.murmur.inspect.ClusterInspector;
+import io.murmur.inspect.DamageQuery;
 import io.murmur.inspect.HotKeysQuery;
 import io.murmur.inspect.QueuesQuery;
 import io.murmur.inspect.SecurityQuery;
@@ -338,6 +339,7 @@ public final class Node implements NodeView, AutoCloseable {
         inspector.register(new QueuesQuery(engine, server.leaseClients()::claimsByClient));
         inspector.register(new SlowRequestsQuery(slowLog, engine::ring));
         inspector.register(new SecurityQuery(security));
+        inspector.register(new DamageQuery(engine.store()::damage));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.cache.size.KeyCount;
 import io.murmur.client.Cache;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
@@ -145,9 +146,14 @@ public class IdentityTest {
     }
 
     public static Path copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()));
+        Files.copy(from, to);
+        if (Files.isDirectory(from)) {
+            // A running node renames its temporary files.
+            try (Stream<Path> files = Files.list(from)) {
+                for (Path file :
+                        files.filter(it -> !it.toString().endsWith(".tmp")).toList()) {
+                    copy(file, to.resolve(file.getFileName()));
+                }
             }
         }
         return to;
@@ -207,23 +213,29 @@ public class IdentityTest {
     }
 
     @Test
-    void rejectsStaleDataDirectoryAtOriginalAddress() throws Exception {
+    void rebuildsStaleDataDirectoryAtOriginalAddress() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
-            Path data = copyDataDirectory(cluster, "c");
             cluster.stop("c");
+            Path data = copyDataDirectory(cluster, "c");
             cluster.start("c");
             cluster.awaitConnected();
+            try (MurmurClient client = cluster.client()) {
+                TestCluster.strings(client).put("key", "new", QUORUM.consistency(ConsistencyLevel.ALL));
+            }
             cluster.stop("c");
 
-            CompletableFuture<String> fatalReason = new CompletableFuture<>();
-            try (Node backup = Node.start(
-                    cluster.configuration("c", "data", data.toString()),
-                    (reason, cause) -> fatalReason.complete(reason))) {
-                assertThat(fatalReason.get(30, TimeUnit.SECONDS)).contains("copied from", "'c'");
-                assertThat(backup.readiness().isReady()).isFalse();
-            }
-            cluster.start("c");
+            Node restored = cluster.start("c", "data", data.toString());
+
+            cluster.awaitConnected();
             assertOriginalIsMember(cluster, "c");
+            Await.until(
+                    "the node has the lost key, besides those of awaitConnected",
+                    () -> restored.engine()
+                                    .keyCounts()
+                                    .join()
+                                    .getOrDefault("default", KeyCount.NONE)
+                                    .keys()
+                            > 64);
         }
     }
 

@@ -324,6 +324,10 @@ final class AdminHttpClient {
         return ApiJson.read(post(nodeAddress, "/ring/changes", change), ChangeStatus.Started.class);
     }
 
+    void acceptLoss() throws IOException, InterruptedException {
+        post(address, "/damage/accept", JSON.createObjectNode());
+    }
+
     /** Submits a recovery or its dry run, and returns the node's response. */
     JsonNode recover(JsonNode request) throws IOException, InterruptedException {
         return post(address, "/ring/recovery", request);

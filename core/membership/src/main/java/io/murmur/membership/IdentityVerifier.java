@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Approach.</b> Each start of a node has a generation number. The directory records its generations
  * ({@link IdentityClaim}), and peers know the latest one.
  * <ul>
- *   <li>A directory that lacks the latest generation is a stale copy.
+ *   <li>A directory that lacks the latest generation is a stale copy. At the node's address in the ring, it is
+ *       treated like that of a crashed node, and the node then rebuilds its data.
  *   <li>A directory in which that generation shut down cleanly is genuine, at any address.
  *   <li>Otherwise the node crashed, or was copied while running, so the original is pinged. At the same address, the
  *       claim is accepted as soon as the old connection is closed; at another address, after {@link #RELOCATION_DELAY}.
@@ -63,12 +64,14 @@ public final class IdentityVerifier {
      * @param gossipState its latest gossip state, or null if none was received
      * @param isConnected whether a connection to it is open
      * @param observedFor how long this node has been receiving gossip; after a short time, silence proves nothing
+     * @param detectsRollbacks whether the cluster version lets a node with an outdated directory rebuild its data
      */
     public record KnownState(
             @Nullable String ringAddress,
             @Nullable EndpointState gossipState,
             boolean isConnected,
-            Duration observedFor) {}
+            Duration observedFor,
+            boolean detectsRollbacks) {}
 
     private static final class Probe {
         final long claimedGeneration;
@@ -135,7 +138,10 @@ public final class IdentityVerifier {
             return Verdict.HOLDER;
         }
         if (!claim.previousGenerations().contains(last.generation())) {
-            return Verdict.COPY;
+            boolean isRestored = known.detectsRollbacks()
+                    && claim.cluster() != null
+                    && claim.address().equals(ringAddress);
+            return isRestored ? probeOriginal(node, claim, known, true) : Verdict.COPY;
         }
         return claim.lastCleanGeneration() == last.generation()
                 ? Verdict.HOLDER

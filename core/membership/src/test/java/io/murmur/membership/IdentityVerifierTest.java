@@ -62,7 +62,8 @@ class IdentityVerifierTest {
                         new EndpointAttributes(
                                 member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "", ClusterVersion.SUPPORTED)),
                 isConnected,
-                Duration.ofHours(1));
+                Duration.ofHours(1),
+                false);
     }
 
     private void advance(Duration time) {

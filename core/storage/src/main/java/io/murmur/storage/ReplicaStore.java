@@ -7,6 +7,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
+import io.murmur.cluster.message.LogPosition;
 import io.murmur.model.Clock;
 import io.murmur.model.Slots;
 import io.murmur.storage.cell.Timestamps;
@@ -72,6 +73,7 @@ public final class ReplicaStore implements AutoCloseable {
     private final List<ShardStore> shards = new ArrayList<>();
     private final StoreCounters counters = new StoreCounters();
     private final SlotMetadata slotMetadata;
+    private final SlotMetadataWriter metadataWriter;
     private final RangeTombstoneIndex clears = new RangeTombstoneIndex();
     private final TombstonePurge purge = new TombstonePurge(clears);
     private final PurgeCycle purgeCycle;
@@ -101,7 +103,7 @@ public final class ReplicaStore implements AutoCloseable {
         this.slotMetadata = SlotMetadata.open(disk, fatal, progress, manifest.checkVersion());
         this.tables = SsTableSet.open(disk, manifest, counters, slotMetadata);
         DamageHandler damageHandler = new DamageHandler(tables, slotMetadata, threads, jobs, counters, this::tableLost);
-        SlotMetadataWriter metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
+        this.metadataWriter = new SlotMetadataWriter(slotMetadata, threads, jobs);
         for (int index = 0; index < settings.shards(); index++) {
             shards.add(new ShardStore(
                     index,
@@ -365,6 +367,32 @@ public final class ReplicaStore implements AutoCloseable {
     /** Returns the remover of data that this node no longer owns. Thread-safe. */
     public RangeRemover remover() {
         return remover;
+    }
+
+    /** Returns the position up to which the commit log is durable. Thread-safe. */
+    public LogPosition logEnd() {
+        return progress.logEnd();
+    }
+
+    /**
+     * Rejects requests for all slots until they are rebuilt, as if an SSTable with all slots were damaged. Thread-safe.
+     *
+     * @param callback called on a shard's thread once the damage is durable and applies to all shards
+     */
+    public void markAllDamaged(String cause, Runnable callback) {
+        slotMetadata.markDamagedByLiveSsTable(0, Slots.COUNT - 1, cause);
+        slotMetadata.afterWrite(() -> {
+            tableLost(0, Slots.COUNT - 1);
+            AtomicInteger pendingShards = new AtomicInteger(shards.size());
+            for (int index = 0; index < shards.size(); index++) {
+                threads.runOnShard(index, () -> {
+                    if (pendingShards.decrementAndGet() == 0) {
+                        callback.run();
+                    }
+                });
+            }
+        });
+        metadataWriter.writeSoon();
     }
 
     /** Returns one message for each data loss that has not been rebuilt yet. Thread-safe. */

@@ -27,6 +27,11 @@ final class Internals {
     static final PrivateField BYTES_OF_KEY = field("quorum.transaction.Round$Votes", "bytes");
     static final PrivateField HYBRID_CLOCK = field("quorum.call.CallTimes", "hybridClock");
 
+    static final PrivateField PEER_GATE = field("engine.Engine", "gate");
+    static final PrivateField EXCLUDED_PEERS = field("engine.PeerGate", "excluded");
+    static final PrivateField ROLLBACK_DETECTOR = field("engine.Engine", "rollbacks");
+    static final PrivateField IS_ROLLED_BACK = field("engine.RollbackDetector", "isRolledBack");
+
     static final Caller RESERVE_KEY = method("quorum.replica.KeyLocks", "reserve");
     static final Caller PAUSE_PROPOSER = method("quorum.paxos.CasProposer", "pause");
     static final Caller COMPLETE_BATCH = method("quorum.paxos.CasProposer", "complete");

@@ -72,6 +72,7 @@ import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
 import io.murmur.simulation.ProcessFactory;
+import io.murmur.simulation.SimulatedDisk;
 import io.murmur.simulation.SimulatedProcess;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
@@ -122,6 +123,7 @@ final class MurmurProcess implements SimulatedProcess {
     private final Caches quorumCaches;
     private final ChangeScenario.@Nullable Plan plan;
     private final int shards;
+    private final boolean wasDiskRestored;
     private final boolean isPurgedOften;
     private final long syncBytesPerSecond;
     private final int maxCatchUpDelayMillis;
@@ -169,6 +171,7 @@ final class MurmurProcess implements SimulatedProcess {
             InstalledBuilds.Build build)
             throws IOException {
         this.build = build;
+        this.wasDiskRestored = SimulatedDisk.wasRestored(given.disk());
         this.profile = profile;
         this.caches = Caches.of(configured);
         if (plan == null) {
@@ -354,8 +357,8 @@ final class MurmurProcess implements SimulatedProcess {
         }
     }
 
-    private static void requireNoDamage(ReplicaStore store) {
-        if (!store.damage().isEmpty()) {
+    private void requireNoDamage(ReplicaStore store) {
+        if (!wasDiskRestored && !store.damage().isEmpty()) {
             throw new IllegalStateException("the store reports damage that was not injected: " + store.damage());
         }
     }

@@ -114,6 +114,7 @@ final class Mutant {
                 RegionMutants.class,
                 RepairMutants.class,
                 RingChangeMutants.class,
+                RollbackMutants.class,
                 SnapshotReadMutants.class,
                 StorageMutants.class,
                 TagMutants.class,

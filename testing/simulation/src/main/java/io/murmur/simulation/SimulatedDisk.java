@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimulatedDisk implements Disk {
 
+    private static final String RESTORED = "faults/restored";
     private static final long TOTAL_BYTES = 1L << 30;
     private static final double HOLE_PROBABILITY = 0.25;
 
@@ -106,6 +107,38 @@ public final class SimulatedDisk implements Disk {
     /** Makes the next fsync of a file fail. */
     public void failNextSync() {
         failsNextSync = true;
+    }
+
+    /** Returns the current content of all files by name, like a volume snapshot. */
+    public Map<String, byte[]> snapshot() {
+        Map<String, byte[]> files = new TreeMap<>();
+        names.forEach((name, file) -> {
+            ByteBuffer bytes = ByteBuffer.allocate(file.size());
+            file.read(0, bytes);
+            files.put(name, bytes.array());
+        });
+        return files;
+    }
+
+    /** Durably replaces all files. Call it while no process uses the disk. */
+    public void restore(Map<String, byte[]> files) {
+
+        unsyncedChanges.clear();
+        names.clear();
+        names.put(RESTORED, new SimulatedFile());
+        files.forEach((name, bytes) -> {
+            SimulatedFile file = new SimulatedFile();
+            file.append(ByteBuffer.wrap(bytes));
+            file.sync();
+            names.put(name, file);
+        });
+        durableNames.clear();
+        durableNames.putAll(names);
+    }
+
+    /** Returns whether {@link #restore} was called on a disk, or on the one to which it forwards. */
+    public static boolean wasRestored(Disk disk) throws IOException {
+        return disk.list(folderOf(RESTORED)).contains(RESTORED);
     }
 
     /** Flips one bit of a file, durably. */

@@ -6,6 +6,7 @@ import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.FullCaches;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
@@ -75,6 +76,7 @@ final class TranscriptFormatter {
             case SyncRequest request -> of(request);
             case SyncReply reply -> of(reply);
             case RingMessage ring -> of(ring);
+            case ProgressMessage progress -> progress.body().toString();
             case FullCaches full -> full.toString();
             case VersionMessage version -> version.toString();
             default -> message.toString();

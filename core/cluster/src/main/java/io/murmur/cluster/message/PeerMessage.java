@@ -20,6 +20,7 @@ public sealed interface PeerMessage extends Message
                 VersionMessage,
                 GossipMessage,
                 ClockMessage,
+                ProgressMessage,
                 FullCaches,
                 InspectMessage,
                 TrackingMessage,

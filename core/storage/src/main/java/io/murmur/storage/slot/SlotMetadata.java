@@ -185,6 +185,11 @@ public final class SlotMetadata {
         }
     }
 
+    /** Runs a callback after the next successful {@link #write}. */
+    public synchronized void afterWrite(Runnable onDurable) {
+        whenWritten.add(onDurable);
+    }
+
     // ---- purge boundaries
 
     /** Returns a slot's durable purge boundary, unless damage has reset it. */

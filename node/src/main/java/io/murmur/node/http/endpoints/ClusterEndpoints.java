@@ -46,6 +46,11 @@ final class ClusterEndpoints implements HttpEndpointGroup {
         routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
         routes.post("/ring/changes", this::change);
         routes.post("/ring/recovery", this::recover);
+        routes.post("/damage/accept", (request, responder) -> {
+            node.requireRing();
+            node.engine().acceptLoss();
+            responder.json(JsonNodeFactory.instance.objectNode());
+        });
         routes.post("/upgrade/finalize", (request, responder) -> finalizeUpgrade(responder));
     }
 

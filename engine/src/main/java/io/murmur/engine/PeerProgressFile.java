@@ -1,0 +1,84 @@
+package io.murmur.engine;
+
+import io.murmur.cluster.Disk;
+import io.murmur.cluster.message.LogPosition;
+import io.murmur.cluster.message.NodeProgress;
+import io.murmur.model.NodeId;
+import io.murmur.storage.file.ChecksummedFile;
+import io.murmur.storage.file.ProgressFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Stores the state of the {@link RollbackDetector}. Performs blocking I/O, and allows one writer at a time. */
+final class PeerProgressFile {
+    private static final String NAME = ProgressFile.FOLDER + "/peers";
+    private static final long MAGIC = 0x4D75_726D_5065_6531L;
+    private static final int ENTRY_BYTES = 5 * Long.BYTES;
+    private static final String REMEDY = "; delete it, and the node rebuilds its data from the other replicas";
+
+    /**
+     * The content of the file.
+     *
+     * @param generation the generation in this node's progress
+     * @param peers the latest progress of each peer
+     * @param unchecked for each peer that has not answered since a start, this node's progress before that start
+     */
+    record Content(long generation, Map<NodeId, NodeProgress> peers, Map<NodeId, NodeProgress> unchecked) {}
+
+    private final ChecksummedFile file;
+
+    PeerProgressFile(Disk disk) {
+        // A failed replacement is not fatal, because either version may survive it.
+        this.file = new ChecksummedFile(disk, (reason, cause) -> {}, NAME, NAME, ChecksummedFile.CurrentVersion.ANY);
+    }
+
+    Content read() throws IOException {
+        if (!file.exists()) {
+            return new Content(0, Map.of(), Map.of());
+        }
+        ChecksummedFile.Content content = file.read(REMEDY);
+        if (content.magic() != MAGIC) {
+            throw file.damaged(REMEDY);
+        }
+        ByteBuffer in = content.body();
+        return new Content(in.getLong(), readEntries(in), readEntries(in));
+    }
+
+    private static Map<NodeId, NodeProgress> readEntries(ByteBuffer in) {
+        Map<NodeId, NodeProgress> entries = new TreeMap<>();
+        for (int left = in.getInt(); left > 0; left--) {
+            entries.put(
+                    new NodeId(in.getLong(), in.getLong()),
+                    new NodeProgress(in.getLong(), new LogPosition(in.getLong(), in.getLong())));
+        }
+        return entries;
+    }
+
+    /** Replaces the file, and returns whether the new content is durable. */
+    boolean write(Content content) {
+        int entries = content.peers().size() + content.unchecked().size();
+        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + entries * ENTRY_BYTES);
+        out.putLong(content.generation());
+        writeEntries(out, content.peers());
+        writeEntries(out, content.unchecked());
+        try {
+            file.prepare(MAGIC, out.array());
+            file.commit();
+            return true;
+        } catch (IOException e) {
+            // The store reports a full or failing disk.
+            return false;
+        }
+    }
+
+    private static void writeEntries(ByteBuffer out, Map<NodeId, NodeProgress> entries) {
+        out.putInt(entries.size());
+        entries.forEach((node, progress) -> out.putLong(node.high())
+                .putLong(node.low())
+                .putLong(progress.generation())
+                .putLong(progress.log().segment())
+                .putLong(progress.log().offset()));
+    }
+}
