@@ -2,6 +2,7 @@ package io.murmur.antientropy;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +43,7 @@ final class PartitionRebuilder {
         RepairStorage replica = context.environment().replica();
         Ring ring = context.environment().ring().current();
         int step = context.settings().shards();
+        List<Integer> notOwned = new ArrayList<>();
         for (int partition = context.settings().shard(); partition < ring.partitions(); partition += step) {
             int first = ring.firstSlot(partition);
             int last = first + ring.slotsPerPartition() - 1;
@@ -56,7 +58,14 @@ final class PartitionRebuilder {
                 rebuild(ring, partition);
             } else {
                 acceptedLosses.remove(partition);
-                replica.rebuild().markRebuilt(first, last, () -> {});
+                notOwned.add(partition);
+            }
+        }
+        // After a rollback, the sources may still reveal a newer ring in which this node owns these partitions.
+        if (running.isEmpty()) {
+            for (int partition : notOwned) {
+                int first = ring.firstSlot(partition);
+                replica.rebuild().markRebuilt(first, first + ring.slotsPerPartition() - 1, () -> {});
             }
         }
     }
@@ -79,6 +88,9 @@ final class PartitionRebuilder {
                     failures = 0;
                     acceptedLosses.remove(partition);
                     LOG.info("partition {} has been rebuilt", partition);
+                    if (running.isEmpty()) {
+                        startIfDue();
+                    }
                 }
                 case BootstrapTask.Failed failed -> {
                     LOG.warn("rebuild of partition {} failed and will be retried: {}", partition, failed.reason());

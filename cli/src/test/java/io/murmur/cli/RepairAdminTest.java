@@ -7,6 +7,8 @@ import static io.murmur.node.Http.send;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.ConsistencyLevel;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -438,5 +441,41 @@ class RepairAdminTest {
 
     private HttpResponse<String> post(Node node, String body, String runCli) throws Exception {
         return Http.post(node, "/repairs", body, runCli);
+    }
+
+    @Test
+    @Tag("faults")
+    void acceptsLossOnlyWhenConfirmedAndAllNodesAnswer() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
+            try (MurmurClient client = cluster.client()) {
+                TestCluster.strings(client)
+                        .put("key", "value", RequestOptions.defaults().consistency(ConsistencyLevel.ALL));
+            }
+            cluster.stop("c");
+            for (String name : List.of("a", "b")) {
+                Path log = cluster.node(name).configuration().data().resolve("log");
+                cluster.stop(name);
+                MoreFiles.deleteRecursively(log, RecursiveDeleteOption.ALLOW_INSECURE);
+                cluster.start(name);
+            }
+            Node a = cluster.node("a");
+            assertThat(runCli(a, "accept-loss", "--confirm")).isEqualTo(1);
+            assertThat(out.toString()).contains("a is damaged", "c is not checked", "Nothing was changed");
+
+            cluster.start("c");
+            Await.until("all nodes answer", () -> {
+                out.getBuffer().setLength(0);
+                return runCli(a, "accept-loss") == 0 && !out.toString().contains("not checked");
+            });
+            assertThat(out.toString()).contains("a is damaged", "b is damaged", "Dry run");
+            assertThat(runCli(a, "accept-loss", "--confirm")).as(out.toString()).isZero();
+
+            cluster.awaitConnected();
+            try (MurmurClient client = cluster.client()) {
+                assertThat(TestCluster.strings(client)
+                                .get("key", RequestOptions.defaults().consistency(ConsistencyLevel.ALL)))
+                        .contains("value");
+            }
+        }
     }
 }

@@ -167,6 +167,7 @@ public final class Engine implements Receiver {
                         loops,
                         environment.shards().get(0).loop().timers()),
                 environment.fatal());
+        ringStore.verifyVotes(store.versionOfVotes());
         this.rings = environment.control().ring() == null ? new AgreedRing() : suppliedRing(environment.control());
         this.gate = new PeerGate(
                 settings.self().id(),
@@ -175,9 +176,11 @@ public final class Engine implements Receiver {
         this.rollbacks = new RollbackDetector(
                 settings.membership(),
                 environment,
+                storedRing,
                 rings,
                 store,
                 gate,
+                current -> control.run(() -> membership().endEpoch(current)),
                 () -> shards.forEach(shard -> shard.loop().execute(shard.sync()::acceptLoss)));
         this.router = new ShardRouter(shards, settings.store().shardOfSlot(), this::ring);
         FeedEnvironment feeds = new FeedEnvironment(
@@ -550,6 +553,14 @@ public final class Engine implements Receiver {
         control.run(() -> membership().recover(lost, isConfirmed, callback));
     }
 
+    /** Returns one message for each loss from which this node has not recovered yet. Thread-safe. */
+    public List<String> losses() {
+        List<String> damage = store.damage();
+        return damage.isEmpty() && rollbacks.isAbstaining()
+                ? List.of("it may have forgotten a vote, and waits for the other voters to decide the next ring")
+                : damage;
+    }
+
     /** Lets all reachable nodes complete their pending rebuilds, even if too few intact replicas are available. */
     public void acceptLoss() {
         control.run(rollbacks::acceptLoss);
@@ -671,7 +682,7 @@ public final class Engine implements Receiver {
             case ClockMessage time -> control.run(() -> clocks.receive(from, time));
             case RingMessage ringMessage ->
                 control.run(() -> {
-                    if (!PeerGate.isVoteRequest(ringMessage) || !rollbacks.isRebuilding()) {
+                    if (!PeerGate.isVoteRequest(ringMessage) || !rollbacks.isAbstaining()) {
                         membership().receive(from, ringMessage);
                     }
                 });

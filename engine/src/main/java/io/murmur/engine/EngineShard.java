@@ -114,7 +114,6 @@ public final class EngineShard {
             ReplicaStore store,
             PageStore pages,
             KeyWaiters waiters) {
-
         NodeId self = settings.self().id();
         this.index = index;
         this.loop = shardEnvironment.loop();

@@ -521,6 +521,11 @@ public final class Membership {
         upgrade.finalizeUpgrade(result -> reportResult(result, callback));
     }
 
+    /** Proposes an unchanged ring until the epoch of {@code current} has ended. */
+    void endEpoch(Ring current) {
+        consensus.endEpoch(current);
+    }
+
     /** Fetches the ring from a node that is known to have a newer one. */
     public void fetchNewerRingFrom(NodeId node) {
         consensus.fetchNewerRingFrom(node);

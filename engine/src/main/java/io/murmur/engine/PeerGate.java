@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Use it only on the control loop, unless a method is documented as thread-safe.
  */
 final class PeerGate {
-    private static final int MAX_WAITING = 1_024;
+    private static final int MAX_WAITING = 256;
 
     private record Waiting(NodeId from, Message message) {}
 

@@ -1,5 +1,6 @@
 package io.murmur.engine;
 
+import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.message.LogPosition;
 import io.murmur.cluster.message.NodeProgress;
@@ -23,27 +24,33 @@ final class PeerProgressFile {
      *
      * @param generation the generation in this node's progress
      * @param peers the latest progress of each peer
-     * @param unchecked for each peer that has not answered since a start, this node's progress before that start
+     * @param unchecked for each peer that has not answered since a start, this node's progress before that start. Its
+     *     own entry stands for the peers that are missing from its ring, until any peer answers
+     * @param isAbstaining whether this node may have forgotten its vote on the next ring
      */
-    record Content(long generation, Map<NodeId, NodeProgress> peers, Map<NodeId, NodeProgress> unchecked) {}
+    record Content(
+            long generation,
+            Map<NodeId, NodeProgress> peers,
+            Map<NodeId, NodeProgress> unchecked,
+            boolean isAbstaining) {}
 
     private final ChecksummedFile file;
 
     PeerProgressFile(Disk disk) {
         // A failed replacement is not fatal, because either version may survive it.
-        this.file = new ChecksummedFile(disk, (reason, cause) -> {}, NAME, NAME, ChecksummedFile.CurrentVersion.ANY);
+        this.file = new ChecksummedFile(disk, (reason, cause) -> {}, NAME, NAME, CurrentVersion.ANY);
     }
 
     Content read() throws IOException {
         if (!file.exists()) {
-            return new Content(0, Map.of(), Map.of());
+            return new Content(0, Map.of(), Map.of(), false);
         }
         ChecksummedFile.Content content = file.read(REMEDY);
         if (content.magic() != MAGIC) {
             throw file.damaged(REMEDY);
         }
         ByteBuffer in = content.body();
-        return new Content(in.getLong(), readEntries(in), readEntries(in));
+        return new Content(in.getLong(), readEntries(in), readEntries(in), in.get() != 0);
     }
 
     private static Map<NodeId, NodeProgress> readEntries(ByteBuffer in) {
@@ -59,10 +66,11 @@ final class PeerProgressFile {
     /** Replaces the file, and returns whether the new content is durable. */
     boolean write(Content content) {
         int entries = content.peers().size() + content.unchecked().size();
-        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + entries * ENTRY_BYTES);
+        ByteBuffer out = ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES + entries * ENTRY_BYTES + 1);
         out.putLong(content.generation());
         writeEntries(out, content.peers());
         writeEntries(out, content.unchecked());
+        out.put((byte) (content.isAbstaining() ? 1 : 0));
         try {
             file.prepare(MAGIC, out.array());
             file.commit();

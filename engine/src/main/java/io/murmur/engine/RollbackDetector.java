@@ -8,16 +8,20 @@ import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
 import io.murmur.storage.ReplicaStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * <p>New writes must not hide a rollback from a peer that is down. The progress before the start is therefore stored
  * for each peer, and that peer gets no updates until it has answered and this entry is durably removed.
  *
+ * <p>A rolled-back node may also have forgotten its vote on the next ring. It abstains until the other voters have
+ * decided a ring after its rebuild, and proposes an unchanged ring for that purpose.
+ *
  * <p>Use it only on the control loop.
  */
 final class RollbackDetector {
@@ -38,7 +45,7 @@ final class RollbackDetector {
     private static final int UPDATES_PER_SAVE = 5;
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** How long the first peer that answers waits for the other connected peers, which may remember more. */
+    /** How long the first peer that answers waits for the other peers, which may remember more. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
 
     private final NodeId self;
@@ -47,6 +54,7 @@ final class RollbackDetector {
     private final RingSource rings;
     private final ReplicaStore store;
     private final PeerGate gate;
+    private final Consumer<Ring> endEpoch;
     private final Runnable onLossAccepted;
     private final PeerProgressFile file;
     private final long queryId;
@@ -74,20 +82,27 @@ final class RollbackDetector {
     private boolean isStarted;
     private boolean isSaving;
     private boolean isMarkingDamage;
-    private boolean isRolledBack;
+    private volatile boolean isAbstaining;
+
+    /** The ring at the end of the rebuild, while this node abstains. */
+    private @Nullable Ring ringAfterRebuild;
+
     private boolean hasTimedOut;
 
     /**
      * Loads the stored state. Blocks. Call it before the store's first write.
      *
+     * @param endEpoch proposes a successor of a ring
      * @param onLossAccepted called when an operator has accepted the loss of this node's damaged data
      */
     RollbackDetector(
             Membership.Settings settings,
             EngineEnvironment environment,
+            @Nullable Ring storedRing,
             RingSource rings,
             ReplicaStore store,
             PeerGate gate,
+            Consumer<Ring> endEpoch,
             Runnable onLossAccepted)
             throws IOException {
         this.self = settings.self().id();
@@ -96,14 +111,19 @@ final class RollbackDetector {
         this.rings = rings;
         this.store = store;
         this.gate = gate;
+        this.endEpoch = endEpoch;
         this.onLossAccepted = onLossAccepted;
         this.file = new PeerProgressFile(environment.disk());
         this.saved = file.read();
         this.progressOfPeers = new TreeMap<>(saved.peers());
         this.unchecked = new TreeMap<>(saved.unchecked());
-        this.beforeStart = new NodeProgress(saved.generation(), store.logEnd());
+        this.isAbstaining = saved.isAbstaining();
+        this.beforeStart = unchecked.computeIfAbsent(self, any -> new NodeProgress(saved.generation(), store.logEnd()));
         this.generation = Math.max(settings.generation(), saved.generation() + 1);
         this.queryId = generation;
+        if (storedRing != null && storedRing.version() >= ClusterVersion.V6 && file.write(content())) {
+            saved = content();
+        }
     }
 
     /** Switches to the current ring. The first call starts the detector. */
@@ -115,7 +135,7 @@ final class RollbackDetector {
                 .filter(node -> !node.equals(self))
                 .toList();
         progressOfPeers.keySet().retainAll(peers);
-        unchecked.keySet().retainAll(peers);
+        unchecked.keySet().removeIf(node -> !node.equals(self) && !peers.contains(node));
         if (isSupported()) {
             peers.stream()
                     .filter(peer -> !checked.contains(peer))
@@ -135,10 +155,27 @@ final class RollbackDetector {
     private void tick(long count) {
         peers.forEach(this::askIfConnected);
         peers.stream().filter(durablyChecked::contains).forEach(this::sendUpdate);
+        if (isAbstaining && store.damage().isEmpty()) {
+            regainVote();
+        }
         if (count % UPDATES_PER_SAVE == 0) {
             save();
         }
         control.loop().timers().after(UPDATE_INTERVAL, () -> tick(count + 1));
+    }
+
+    private void regainVote() {
+        Ring ring = rings.current();
+        ringAfterRebuild = Objects.requireNonNullElse(ringAfterRebuild, ring);
+        // With two voters, the other one knows each decision.
+        if (ring.epoch() > ringAfterRebuild.epoch()
+                || !ring.voters().contains(self)
+                || ring.voters().size() <= 2) {
+            isAbstaining = false;
+            save();
+        } else {
+            endEpoch.accept(ring);
+        }
     }
 
     private void sendUpdate(NodeId peer) {
@@ -162,7 +199,7 @@ final class RollbackDetector {
      * reply reveals a newer ring, in case this directory dates from before an upgrade.
      */
     void ask(NodeId node) {
-        boolean needsQuery = isSupported() && unchecked.containsKey(node);
+        boolean needsQuery = isSupported() && !node.equals(self) && unchecked.containsKey(node);
         boolean needsPing = !gate.admits(node) && !answered.contains(node);
         if ((needsQuery || needsPing) && beingAsked.add(node)) {
             control.network()
@@ -230,7 +267,8 @@ final class RollbackDetector {
                     "{}; rebuilding all data from the other replicas. If they were rolled back too, run"
                             + " './murmur accept-loss'",
                     cause);
-            isRolledBack = true;
+            isAbstaining = true;
+            ringAfterRebuild = null;
             isMarkingDamage = true;
             store.markAllDamaged(
                     cause,
@@ -242,6 +280,7 @@ final class RollbackDetector {
                     }));
         } else if (found != null) {
             unchecked.remove(peer);
+            unchecked.remove(self);
             checked.add(peer);
             save();
             onAnswered(peer);
@@ -256,7 +295,7 @@ final class RollbackDetector {
     }
 
     private void onAnswered(NodeId node) {
-        if (answered.isEmpty()) {
+        if (peers.contains(node)) {
             control.loop().timers().after(ANSWER_TIMEOUT, () -> {
                 hasTimedOut = true;
                 updateGate();
@@ -269,18 +308,14 @@ final class RollbackDetector {
     private void updateGate() {
         Set<NodeId> silent = new TreeSet<>(peers);
         silent.removeIf(peer -> answered.contains(peer) || gate.admits(peer));
-        boolean hasEnoughAnswers = hasTimedOut
-                || peers.isEmpty()
-                || (!answered.isEmpty() && silent.stream().noneMatch(control.connected()));
-        if (!isMarkingDamage && (gate.isOpen() || hasEnoughAnswers)) {
+        if (!isMarkingDamage && (gate.isOpen() || hasTimedOut || silent.isEmpty())) {
             gate.openExcept(silent);
         }
     }
 
-    /** Returns whether this node is being rebuilt after a rollback. It may have forgotten its vote on the next ring. */
-    boolean isRebuilding() {
-        isRolledBack = isRolledBack && !store.damage().isEmpty();
-        return isRolledBack;
+    /** Returns whether this node must not vote on the next ring. Thread-safe. */
+    boolean isAbstaining() {
+        return isAbstaining;
     }
 
     /** Lets all reachable nodes complete their pending rebuilds with the data that is available. */
@@ -292,17 +327,22 @@ final class RollbackDetector {
     }
 
     private void acceptOwnLoss() {
-        if (isStarted && !isMarkingDamage && !store.damage().isEmpty()) {
+        if (isStarted && !isMarkingDamage && (isAbstaining || !store.damage().isEmpty())) {
             LOG.warn("an operator has accepted the loss of the data that cannot be rebuilt");
-            disregardEarlierGenerations();
+            isAbstaining = false;
+            save();
             onLossAccepted.run();
         }
     }
 
+    private PeerProgressFile.Content content() {
+        return new PeerProgressFile.Content(
+                generation, new TreeMap<>(progressOfPeers), new TreeMap<>(unchecked), isAbstaining);
+    }
+
     /** Stores the state if it has changed. A later tick retries after a failure. */
     private void save() {
-        PeerProgressFile.Content content =
-                new PeerProgressFile.Content(generation, new TreeMap<>(progressOfPeers), new TreeMap<>(unchecked));
+        PeerProgressFile.Content content = content();
         if (isSaving || !isSupported() || (content.equals(saved) && checked.equals(durablyChecked))) {
             return;
         }

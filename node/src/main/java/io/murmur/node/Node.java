@@ -339,7 +339,7 @@ public final class Node implements NodeView, AutoCloseable {
         inspector.register(new QueuesQuery(engine, server.leaseClients()::claimsByClient));
         inspector.register(new SlowRequestsQuery(slowLog, engine::ring));
         inspector.register(new SecurityQuery(security));
-        inspector.register(new DamageQuery(engine.store()::damage));
+        inspector.register(new DamageQuery(engine::losses));
     }
 
     @Override

@@ -35,11 +35,20 @@ public final class AcceptLossCommand extends Subcommand {
     @Option(names = "--confirm", description = "accept the loss, which cannot be undone")
     private boolean isConfirmed;
 
+    @Option(names = "--force", description = "proceed although some nodes do not answer")
+    private boolean isForced;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         PrintWriter out = out();
         JsonNode damage = damage();
         print(damage.path("losses"), "damaged");
+        print(damage.path("missing"), "not checked");
+        if (isConfirmed && !isForced && !damage.path("missing").isEmpty()) {
+            out.println("Nothing was changed, because those nodes may have the lost data. Start them, or add --force.");
+            out.flush();
+            return 1;
+        }
         if (!damage.path("losses").isEmpty()) {
             out.println(RISKS);
             out.flush();
@@ -47,7 +56,7 @@ public final class AcceptLossCommand extends Subcommand {
                 damage = acceptAndWait();
             }
         }
-        print(damage.path("missing"), "not checked");
+
         boolean isIntact = damage.path("losses").isEmpty();
         if (isIntact) {
             out.println("No node that answered has damaged data.");
@@ -58,7 +67,7 @@ public final class AcceptLossCommand extends Subcommand {
                             : "Dry run: nothing was changed. To proceed, repeat the command with --confirm.");
         }
         out.flush();
-        return !isConfirmed || (isIntact && damage.path("missing").isEmpty()) ? 0 : 1;
+        return !isConfirmed || isIntact ? 0 : 1;
     }
 
     private JsonNode damage() throws IOException, InterruptedException {

@@ -1,11 +1,13 @@
 package io.murmur.membership;
 
+import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ public final class DiskRingStore implements RingStore {
 
     private static final String FOLDER = "ring";
     private static final int CHECKSUM_BYTES = 4;
+    private static final List<String> VOTES = List.of(RingFiles.VOTE, RingFiles.RECOVERY);
 
     private final Disk disk;
     private final Executor blocking;
@@ -25,6 +28,7 @@ public final class DiskRingStore implements RingStore {
     private final Fatal fatal;
     private final Deque<PendingFile> waiting = new ArrayDeque<>();
     private boolean isBusy;
+    private CurrentVersion votes = CurrentVersion.ANY;
 
     private record PendingFile(String name, byte[] content, Runnable onDurable) {}
 
@@ -39,6 +43,30 @@ public final class DiskRingStore implements RingStore {
         this.blocking = blocking;
         this.control = control;
         this.fatal = fatal;
+    }
+
+    /**
+     * Verifies that no vote was deleted or replaced by an older one, and keeps {@code current} up to date from now on.
+     * Call it before the first {@link #save}. Blocks.
+     */
+    public void verifyVotes(CurrentVersion current) throws IOException {
+        if (!disk.list(FOLDER).isEmpty()) {
+            // The previous process may have died between a rename and its fsync.
+            disk.syncFolder(FOLDER);
+        }
+        if (!current.adopt(checksumOfVotes())) {
+            throw RingFiles.damaged(String.join(" or ring/", VOTES), "missing, or older or newer than the other files");
+        }
+        votes = current;
+    }
+
+    private int checksumOfVotes() throws IOException {
+        int combined = 0;
+        for (String name : VOTES) {
+            byte[] content = load(name);
+            combined = 31 * combined + (content == null ? 0 : checksum(content));
+        }
+        return combined;
     }
 
     @Override
@@ -59,7 +87,14 @@ public final class DiskRingStore implements RingStore {
 
     private void write(PendingFile pending) {
         try {
+            boolean isVote = VOTES.contains(pending.name());
+            if (isVote) {
+                votes.forget();
+            }
             replace(FOLDER + "/" + pending.name(), pending.content());
+            if (isVote) {
+                votes.adopt(checksumOfVotes());
+            }
         } catch (IOException | RuntimeException e) {
             fatal.stop(
                     "the file " + FOLDER + "/" + pending.name()

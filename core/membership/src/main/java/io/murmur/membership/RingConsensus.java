@@ -224,7 +224,7 @@ public final class RingConsensus {
     }
 
     /** Ends the epoch of {@code current} by proposing an unchanged ring, until any later ring is adopted. */
-    void endEpoch(Ring current) {
+    public void endEpoch(Ring current) {
         proposer.proposeUntilApplied(new RingUpdate.Finish(ClusterVersion.nextRing(current, current.version())));
     }
 

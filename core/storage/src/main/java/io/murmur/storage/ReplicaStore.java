@@ -1,6 +1,7 @@
 package io.murmur.storage;
 
 import io.murmur.cluster.CellObserver;
+import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.PurgeBoundaries;
@@ -367,6 +368,11 @@ public final class ReplicaStore implements AutoCloseable {
     /** Returns the remover of data that this node no longer owns. Thread-safe. */
     public RangeRemover remover() {
         return remover;
+    }
+
+    /** Returns the record of the current version of the node's votes on the ring. Thread-safe. */
+    public CurrentVersion versionOfVotes() {
+        return progress.versionOf(ProgressFile.Metadata.VOTES);
     }
 
     /** Returns the position up to which the commit log is durable. Thread-safe. */

@@ -30,7 +30,10 @@ final class Internals {
     static final PrivateField PEER_GATE = field("engine.Engine", "gate");
     static final PrivateField EXCLUDED_PEERS = field("engine.PeerGate", "excluded");
     static final PrivateField ROLLBACK_DETECTOR = field("engine.Engine", "rollbacks");
-    static final PrivateField IS_ROLLED_BACK = field("engine.RollbackDetector", "isRolledBack");
+    static final PrivateField IS_ABSTAINING = field("engine.RollbackDetector", "isAbstaining");
+    static final PrivateField SAVED_PROGRESS = field("engine.RollbackDetector", "saved");
+    static final PrivateField OWN_GENERATION = field("engine.PeerProgressFile$Content", "generation");
+    static final PrivateField PROGRESS_OF_PEERS = field("engine.PeerProgressFile$Content", "peers");
 
     static final Caller RESERVE_KEY = method("quorum.replica.KeyLocks", "reserve");
     static final Caller PAUSE_PROPOSER = method("quorum.paxos.CasProposer", "pause");

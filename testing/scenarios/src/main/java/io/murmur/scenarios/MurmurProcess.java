@@ -20,6 +20,7 @@ import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
+import io.murmur.cluster.message.NodeProgress;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
@@ -622,6 +623,18 @@ final class MurmurProcess implements SimulatedProcess {
                 isPurgedOften ? SHORT_REPAIR_INTERVAL : LONG_REPAIR_INTERVAL,
                 profile.purgeAfter(),
                 caches::replicas);
+    }
+
+    @Override
+    public NodeProgress progressOf(NodeId node) {
+        Object saved = Internals.SAVED_PROGRESS.get(Internals.ROLLBACK_DETECTOR.get(engine));
+        return node.equals(environment.id())
+                ? new NodeProgress(
+                        (long) Internals.OWN_GENERATION.get(saved),
+                        engine.store().logEnd())
+                : Objects.requireNonNullElse(
+                        (NodeProgress) ((Map<?, ?>) Internals.PROGRESS_OF_PEERS.get(saved)).get(node),
+                        NodeProgress.NONE);
     }
 
     @Override

@@ -56,7 +56,7 @@ final class RollbackMutants {
     /** A node votes on the next ring although it may have forgotten an earlier vote. */
     static final Mutant VOTE_AFTER_ROLLBACK = new Mutant(
             "RollbackTest#rolledBackNodeDoesNotVoteOnRing",
-            beforeEachMessage(engine -> Internals.IS_ROLLED_BACK.set(Internals.ROLLBACK_DETECTOR.get(engine), false)));
+            beforeEachMessage(engine -> Internals.IS_ABSTAINING.set(Internals.ROLLBACK_DETECTOR.get(engine), false)));
 
     private RollbackMutants() {}
 

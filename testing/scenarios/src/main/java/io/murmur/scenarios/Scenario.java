@@ -39,6 +39,7 @@ enum Scenario {
     WIPES(
             "--wipes",
             seed -> new Setup(seed % 2 == 0 ? AtomicWorkload::new : PlainWorkload::new, bySeed(seed), Nodes.WIPED)),
+    ROLLBACKS("--rollbacks", Scenario::rollbacks),
     REPLICAS("--replicas", Scenario::replicas),
 
     /** Two seeds in five also request changes of replication factors. */
@@ -91,11 +92,12 @@ enum Scenario {
         SimulationResult run(long seed, Mutant mutant, Transcript transcript);
     }
 
-    /** Whether nodes join and leave during a run, and whether they are also wiped or upgraded. */
+    /** Whether nodes join and leave during a run, and whether they are also wiped, rolled back or upgraded. */
     private enum Nodes {
         FIXED,
         CHANGING,
         WIPED,
+        ROLLED_BACK,
         UPGRADING
     }
 
@@ -112,14 +114,18 @@ enum Scenario {
             return switch (nodes) {
                 case FIXED ->
                     ClusterScenario.run(seed, settings, MurmurProcess.with(mutant, profile), workload, transcript);
-                case CHANGING ->
-                    ChangeScenario.run(seed, settings, MurmurProcess.changing(mutant, profile), workload, transcript);
-                case WIPED ->
-                    ChangeScenario.runWithWipes(
-                            seed, settings, MurmurProcess.changing(mutant, profile), workload, transcript);
+                case CHANGING -> runChanging(seed, mutant, transcript, ChangeScenario.Loss.MACHINES);
+                case WIPED -> runChanging(seed, mutant, transcript, ChangeScenario.Loss.WIPES);
+                case ROLLED_BACK -> runChanging(seed, mutant, transcript, ChangeScenario.Loss.ROLLBACK);
                 case UPGRADING ->
                     UpgradeScenario.run(seed, settings, MurmurProcess.upgrading(mutant, profile), workload, transcript);
             };
+        }
+
+        private SimulationResult runChanging(
+                long seed, Mutant mutant, Transcript transcript, ChangeScenario.Loss loss) {
+            return ChangeScenario.run(
+                    seed, settings, MurmurProcess.changing(mutant, profile), workload, transcript, loss);
         }
     }
 
@@ -166,6 +172,16 @@ enum Scenario {
     private static Simulation healing(SimulationProfile profile, boolean hasConsumers) {
         return (seed, mutant, transcript) -> HealingScenario.run(
                 seed, hasConsumers, SimulatedJavaClient::new, MurmurProcess.with(mutant, profile), transcript);
+    }
+
+    private static Simulation rollbacks(long seed) {
+        return switch ((int) (seed % 7)) {
+            case 0 -> new Setup(TransactionWorkload::new, bySeed(seed), Nodes.ROLLED_BACK);
+            case 1 -> new Setup(CollectionWorkload::new, PAGED, Nodes.ROLLED_BACK);
+            case 2 -> new Setup(LockWorkload::new, SimulationProfile.BRIEF, Nodes.ROLLED_BACK);
+            case 3, 4 -> new Setup(AtomicWorkload::new, bySeed(seed), Nodes.ROLLED_BACK);
+            default -> new Setup(PlainWorkload::new, bySeed(seed), Nodes.ROLLED_BACK);
+        };
     }
 
     private static Simulation cuts(boolean hasConsumers) {

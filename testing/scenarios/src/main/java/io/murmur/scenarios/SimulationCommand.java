@@ -41,6 +41,7 @@ final class SimulationCommand implements Callable<Integer> {
             option("--bank", "Transfer money with Java transactions. Each transfer must be applied exactly once."),
             option("--queues", "Use a queue view. Each message must be stored once, and stay until acknowledged."),
             option("--cuts", "Isolate one node repeatedly. All nodes must serve one second after each cut ends."),
+            option("--rollbacks", "Restore a disk snapshot or delete a commit log, also during ring changes."),
             option("--wipes", "Restart nodes with an empty disk, also during ring changes."),
             option("--replicas", "Raise and lower replication factors. Each seed selects a workload."),
             option("--tags", "Invalidate entries by tag. No read may find an invalidated entry."),

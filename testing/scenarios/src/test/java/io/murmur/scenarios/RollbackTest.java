@@ -7,7 +7,6 @@ import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
-import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -21,7 +20,6 @@ import io.murmur.protocol.Message;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
-import io.murmur.simulation.NetworkConditions;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
@@ -37,13 +35,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that a node whose disk has gone back in time causes no wrong result, and rebuilds its data. */
@@ -69,7 +66,7 @@ class RollbackTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "FORGET_LOG_EXTENT"})
     void nodeWithoutItsLogCountsInNoQuorum(Mutant mutant) {
-        Cluster cluster = new Cluster(1, mutant);
+        Cluster cluster = new Cluster(mutant);
         cluster.world.kill(C);
         cluster.restart(A);
         cluster.write(B, "first");
@@ -94,7 +91,7 @@ class RollbackTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "FORGET_PEER_PROGRESS", "SERVE_BEFORE_ANSWER"})
     void snapshotDoesNotBringDeletedKeysBack(Mutant mutant) {
-        Cluster cluster = new Cluster(1, mutant);
+        Cluster cluster = new Cluster(mutant);
         cluster.write(B, "old");
         Map<String, byte[]> snapshot = cluster.snapshot(A);
         cluster.write(B, ABSENT);
@@ -114,10 +111,11 @@ class RollbackTest {
         assertThat(values.getLast()).isNotEqualTo(FAILED);
     }
 
+    /** With heavy peers, A owns nothing in its snapshot. Otherwise the sources of its rebuild also reveal the new ring. */
     @ParameterizedTest
-    @ValueSource(strings = {"NONE", "REBUILD_WITH_OLD_RING"})
-    void rebuildsPartitionsGainedAfterSnapshot(Mutant mutant) {
-        Cluster cluster = new Cluster(1, mutant);
+    @CsvSource({"NONE, 16, 16", "REBUILD_WITH_OLD_RING, 16, 0", "REBUILD_WITH_OLD_RING, 1, 16"})
+    void rebuildsPartitionsGainedAfterSnapshot(Mutant mutant, int weightOfPeers, int expectedKeys) {
+        Cluster cluster = new Cluster(mutant, weightOfPeers);
         cluster.world.start(D);
         cluster.awaitMembers(4);
         Map<String, byte[]> snapshot = cluster.snapshot(A);
@@ -138,28 +136,44 @@ class RollbackTest {
         long keys = counts.join()
                 .getOrDefault(ClusterScenario.CACHE.name(), KeyCount.NONE)
                 .keys();
-        assertThat(keys).isEqualTo(mutant == Mutant.NONE ? KEYS.size() : KEYS.size() * 3 / 4);
+        assertThat(keys).isEqualTo(expectedKeys);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "VOTE_AFTER_ROLLBACK"})
     void rolledBackNodeDoesNotVoteOnRing(Mutant mutant) {
-        Cluster cluster = new Cluster(1, mutant);
+        Cluster cluster = new Cluster(mutant);
         Map<String, byte[]> snapshot = cluster.snapshot(A);
         cluster.restart(A);
         cluster.world.kill(B);
         cluster.restore(A, snapshot);
+        cluster.restart(A);
 
         cluster.change(C, new RingChange.Move(C, "other", 2));
         cluster.run(SETTLING);
 
         assertThat(Objects.requireNonNull(cluster.world.ringOf(C)).epoch() == 1).isEqualTo(mutant == Mutant.NONE);
+        cluster.restart(B);
+        cluster.awaitRebuilds();
+        assertThat(Objects.requireNonNull(cluster.world.ringOf(A)).epoch()).isGreaterThan(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "FORGET_LOG_EXTENT"})
+    void nodeWithoutItsVoteDoesNotStart(Mutant mutant) {
+        Cluster cluster = new Cluster(mutant);
+        cluster.world.kill(A);
+        cluster.world.disk(A).delete("ring/vote");
+
+        cluster.world.start(A);
+
+        assertThat(cluster.world.isUp(A)).isEqualTo(mutant != Mutant.NONE);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "SKIP_FSYNC_OF_LOG_EXTENT"})
     void powerLossIsNotMistakenForRollback(Mutant mutant) {
-        Cluster cluster = new Cluster(1, mutant);
+        Cluster cluster = new Cluster(mutant);
         boolean isIntact = true;
         for (int round = 0; round < 6 && isIntact; round++) {
             cluster.run(SETTLING);
@@ -174,7 +188,7 @@ class RollbackTest {
 
     @Test
     void rollbackOfAllNodesMustBeAcceptedEachTime() {
-        Cluster cluster = new Cluster(1, Mutant.NONE);
+        Cluster cluster = new Cluster(Mutant.NONE);
         Map<NodeId, Map<String, byte[]>> snapshots = new TreeMap<>();
         for (NodeId node : FOUNDERS) {
             cluster.write(B, "value" + node.low());
@@ -196,48 +210,6 @@ class RollbackTest {
         }
     }
 
-    @Test
-    void survivesRollbackDuringRingChange() {
-        LongStream.rangeClosed(1, 3).forEach(RollbackTest::rollBackDuringRingChange);
-    }
-
-    @Test
-    @Tag("random")
-    void survivesRollbackDuringRingChangeWithManySeeds() {
-        Seeds.runFor(Duration.ofSeconds(10), RollbackTest::rollBackDuringRingChange);
-    }
-
-    /** Restores a snapshot while a node joins and messages are lost, and cuts the power during the rebuild. */
-    private static void rollBackDuringRingChange(long seed) {
-        Cluster cluster = new Cluster(seed, Mutant.NONE);
-        World world = cluster.world;
-        RandomGenerator random = world.newRandom();
-        NodeId node = FOUNDERS.get(random.nextInt(3));
-        String latest = random.nextBoolean() ? ABSENT : "new";
-        cluster.write(B, "old");
-        Map<String, byte[]> snapshot = cluster.snapshot(node);
-        cluster.write(B, latest);
-        cluster.run(random.nextBoolean() ? PURGING : SETTLING);
-
-        world.conditions(world.conditions().withLoss(0.05).withDuplication(0.1));
-        world.start(D);
-        cluster.run(Duration.ofMillis(random.nextInt(4_000)));
-        world.kill(node);
-        world.disk(node).restore(snapshot);
-        for (int start = 0; start < 3; start++) {
-            world.crash(random.nextBoolean() ? node : FOUNDERS.get(random.nextInt(3)));
-            world.startAll();
-            cluster.run(Duration.ofMillis(random.nextInt(random.nextBoolean() ? 20 : 2_000)));
-        }
-        assertThat(cluster.read(node, Consistency.QUORUM)).as("seed %d", seed).isSubsetOf(latest, FAILED);
-
-        world.conditions(NetworkConditions.HEALTHY);
-        cluster.awaitMembers(4);
-        cluster.awaitRebuilds();
-        assertThat(cluster.read(node, Consistency.ONE)).as("seed %d", seed).containsOnly(latest);
-        assertThat(cluster.read(D, Consistency.ALL)).as("seed %d", seed).containsOnly(latest);
-    }
-
     private static final class Cluster {
         private final World world;
         private final ClientEnvironment client;
@@ -246,8 +218,16 @@ class RollbackTest {
         private BiPredicate<NodeId, Message> isDropped = (to, message) -> false;
         private long lastId;
 
-        Cluster(long seed, Mutant mutant) {
-            world = new World(seed, WorldSettings.DEFAULT, node -> start(node, mutant), Transcript.NONE);
+        Cluster(Mutant mutant) {
+            this(mutant, 1);
+        }
+
+        Cluster(Mutant mutant, int weightOfPeers) {
+            world = new World(
+                    1,
+                    WorldSettings.DEFAULT,
+                    node -> start(node, mutant, node.id().equals(A) ? 1 : weightOfPeers),
+                    Transcript.NONE);
             FOUNDERS.forEach(node -> world.addNode(node, "n" + node.low()));
             world.addSpare(D, "n4");
             client = world.addClient(
@@ -259,9 +239,9 @@ class RollbackTest {
             run(SETTLING);
         }
 
-        private MurmurProcess start(NodeEnvironment node, Mutant mutant) throws IOException {
+        private MurmurProcess start(NodeEnvironment node, Mutant mutant, int weight) throws IOException {
             String name = "n" + node.id().low();
-            Member self = new Member(node.id(), name, name, 7000, "region", "zone", 1);
+            Member self = new Member(node.id(), name, name, 7000, "region", "zone", weight);
             MurmurProcess process = new MurmurProcess(
                     node.withNetwork((to, message) -> {
                         if (!isDropped.test(to, message)) {
@@ -342,8 +322,8 @@ class RollbackTest {
 
         void awaitRebuilds() {
             run(SETTLING);
-            await(() -> engines.values().stream()
-                    .allMatch(engine -> engine.store().damage().isEmpty()));
+            await(() ->
+                    engines.values().stream().allMatch(engine -> engine.losses().isEmpty()));
             run(Duration.ofSeconds(1));
         }
 

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * clients keep using it. That node and one remaining replica form a majority of the old replicas but not of the new
  * ones. Only the epoch check on requests then prevents the loss of an acknowledged write.
  *
- * <p>In a run {@linkplain #runWithWipes with wipes}, nodes restart with an empty disk, also during ring changes.
- * The operators then neither abort changes nor remove nodes, so the cluster must recover by itself.
- *
  * <p>At most one ring member is permanently lost at a time, because two losses could destroy a majority of a key's
  * replicas.
  */
@@ -70,6 +67,16 @@ public final class ChangeScenario {
             int replicas,
             @Nullable NodeId replaces) {}
 
+    /** The way in which nodes lose their data, also during ring changes. */
+    public enum Loss {
+        /** Nodes fail permanently, and operators remove or replace them. */
+        MACHINES,
+        /** Nodes restart with an empty disk. The cluster must recover without an operator. */
+        WIPES,
+        /** One node has a {@link DiskRollback}. The cluster must recover without an operator. */
+        ROLLBACK
+    }
+
     /** Starts a process, which recovers its state from its disk. */
     @FunctionalInterface
     public interface ClusterFactory {
@@ -80,7 +87,7 @@ public final class ChangeScenario {
     private final ScenarioSettings settings;
     private final World world;
     private final RandomGenerator random;
-    private final boolean hasWipes;
+    private final Loss loss;
     private final boolean hasStaleLeave;
     private final boolean hasTwoRegions;
 
@@ -105,9 +112,9 @@ public final class ChangeScenario {
             ClusterFactory factory,
             Workload.Factory loadFactory,
             Transcript transcript,
-            boolean hasWipes) {
+            Loss loss) {
         this.seed = seed;
-        this.hasWipes = hasWipes;
+        this.loss = loss;
         this.settings = settings;
         this.world = new World(
                 seed,
@@ -117,12 +124,14 @@ public final class ChangeScenario {
         this.random = world.newRandom();
         this.zones = random.nextInt(1, 4);
         this.hasTwoRegions = loadFactory.needsTwoRegions();
-        this.hasStaleLeave =
-                !hasWipes && !hasTwoRegions && seed % STALE_LEAVE_SEED_INTERVAL == 0 && !settings.changesReplicas();
+        this.hasStaleLeave = loss == Loss.MACHINES
+                && !hasTwoRegions
+                && seed % STALE_LEAVE_SEED_INTERVAL == 0
+                && !settings.changesReplicas();
         this.minReplicas = settings.changesReplicas() && random.nextInt(3) > 0 ? 1 : 2;
         this.initialNodes = hasStaleLeave || settings.changesReplicas()
                 ? REPLICAS + random.nextInt(1, 3)
-                : random.nextInt(hasTwoRegions ? 2 * REPLICAS : hasWipes ? REPLICAS : 1, 8);
+                : random.nextInt(hasTwoRegions ? 2 * REPLICAS : loss == Loss.MACHINES ? 1 : REPLICAS, 8);
         this.partitions = random.nextBoolean() || hasStaleLeave || settings.changesReplicas() ? 4 : 16;
         this.gapMillis = random.nextLong(300, hasStaleLeave || settings.changesReplicas() ? 1_500 : 6_000);
         int seedCount = random.nextInt(1, Math.min(3, initialNodes) + 1);
@@ -206,18 +215,9 @@ public final class ChangeScenario {
             ScenarioSettings settings,
             ClusterFactory factory,
             Workload.Factory loadFactory,
-            Transcript transcript) {
-        return new ChangeScenario(seed, settings, factory, loadFactory, transcript, false).run();
-    }
-
-    /** Like {@link #run}, but nodes are wiped instead of lost. */
-    public static SimulationResult runWithWipes(
-            long seed,
-            ScenarioSettings settings,
-            ClusterFactory factory,
-            Workload.Factory loadFactory,
-            Transcript transcript) {
-        return new ChangeScenario(seed, settings, factory, loadFactory, transcript, true).run();
+            Transcript transcript,
+            Loss loss) {
+        return new ChangeScenario(seed, settings, factory, loadFactory, transcript, loss).run();
     }
 
     private SimulationResult run() {
@@ -231,6 +231,9 @@ public final class ChangeScenario {
             return outcome(scenario);
         }
         faults.start();
+        if (loss == Loss.ROLLBACK) {
+            new DiskRollback(world, pick(random, world.nodes()), () -> isWorkloadDone).start();
+        }
         for (int number = 1; number <= operators; number++) {
             new Operator(number).start();
         }
@@ -317,7 +320,7 @@ public final class ChangeScenario {
         }
 
         private void act(Ring ring) {
-            RingChange recoveryChange = hasWipes ? null : recoveryChange(ring);
+            RingChange recoveryChange = loss == Loss.MACHINES ? recoveryChange(ring) : null;
             if (recoveryChange != null) {
                 requestChange(recoveryChange);
             } else if (!isWorkloadDone && hasStaleLeave && allReceiveRingUpdates() && ring.transition() == null) {
@@ -384,15 +387,15 @@ public final class ChangeScenario {
                     .filter(member -> member.region().equals(target.region()))
                     .count();
             boolean anyLost = members.stream().anyMatch(member -> world.isLost(member.id()));
-            int action = operatorRandom.nextInt(8);
-            if (hasWipes && action >= 4) {
+            int action = operatorRandom.nextInt(loss == Loss.ROLLBACK ? 4 : 8);
+            if (loss == Loss.WIPES && action >= 4) {
                 wipe(Objects.requireNonNull(world.newestRingEver()));
                 return;
             }
             switch (action) {
                 case 0, 1 -> startSpare(null);
                 case 2 -> {
-                    if (regionSize > (hasTwoRegions ? REPLICAS : 1)) {
+                    if (regionSize > (hasTwoRegions || loss == Loss.ROLLBACK ? REPLICAS : 1)) {
                         requestChange(new Leave(target.id()));
                     }
                 }

@@ -1,5 +1,6 @@
 package io.murmur.simulation;
 
+import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.Clock;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Invariants;
@@ -134,6 +135,10 @@ final class Incarnation {
     @Nullable
     Ring ring() {
         return process == null ? null : process.ring();
+    }
+
+    NodeProgress progressOf(NodeId node) {
+        return process == null ? NodeProgress.NONE : process.progressOf(node);
     }
 
     /** Runs a task on the first event loop of the process, unless the process exits first. */

@@ -122,7 +122,6 @@ public final class SimulatedDisk implements Disk {
 
     /** Durably replaces all files. Call it while no process uses the disk. */
     public void restore(Map<String, byte[]> files) {
-
         unsyncedChanges.clear();
         names.clear();
         names.put(RESTORED, new SimulatedFile());

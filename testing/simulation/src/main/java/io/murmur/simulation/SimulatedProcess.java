@@ -4,6 +4,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
+import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -135,6 +136,11 @@ public interface SimulatedProcess {
 
     /** Notifies the process that its connection to a peer was re-established, for example after a network cut. */
     default void connected(NodeId node) {}
+
+    /** Returns the progress of a peer as this process has stored it, or its own progress. */
+    default NodeProgress progressOf(NodeId node) {
+        return NodeProgress.NONE;
+    }
 
     /** Returns the ring that this process has adopted, or null if it has none or uses the simulator's ring. */
     default @Nullable Ring ring() {

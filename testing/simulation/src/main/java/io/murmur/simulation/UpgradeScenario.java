@@ -42,7 +42,8 @@ public final class UpgradeScenario {
                     scenario.installed = new InstalledBuilds(context.world(), ClusterVersion.RELEASED, factory);
                     return new Operator(context.world(), scenario.installed, loadFactory.create(context));
                 },
-                transcript);
+                transcript,
+                ChangeScenario.Loss.MACHINES);
     }
 
     private enum Phase {

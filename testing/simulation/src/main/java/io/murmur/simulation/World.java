@@ -1,6 +1,7 @@
 package io.murmur.simulation;
 
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.NodeProgress;
 import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Ring;
@@ -157,6 +158,12 @@ public final class World {
     public @Nullable Ring ringOf(NodeId id) {
         Incarnation incarnation = machine(id).incarnation();
         return incarnation == null ? null : incarnation.ring();
+    }
+
+    /** Returns a node's progress as {@code observer} has stored it, or none if the observer is down. */
+    NodeProgress progress(NodeId observer, NodeId node) {
+        Incarnation incarnation = machine(observer).incarnation();
+        return incarnation == null ? NodeProgress.NONE : incarnation.progressOf(node);
     }
 
     /** Runs a task on a node's first event loop. Drops the task if the node is down or exits first. */

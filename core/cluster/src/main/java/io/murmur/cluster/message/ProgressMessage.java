@@ -21,7 +21,7 @@ public record ProgressMessage(long id, Body body) implements PeerMessage {
     @Wire(2)
     public record Answer(long epoch, NodeProgress progress) implements Body {}
 
-    /** Tells the receiver that an operator accepts the loss of the data that it cannot rebuild. Has no reply. */
+    /** Notifies the receiver that an operator accepts the loss of the data that it cannot rebuild. Has no reply. */
     @Wire(3)
     public record AcceptLoss() implements Body {}
 

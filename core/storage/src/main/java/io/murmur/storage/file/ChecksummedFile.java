@@ -1,5 +1,6 @@
 package io.murmur.storage.file;
 
+import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
 import java.io.IOException;
@@ -20,18 +21,6 @@ public final class ChecksummedFile {
     private final String description;
     private final CurrentVersion current;
     private int preparedChecksum;
-
-    /** Remembers, in another place, which version of the file is the current one. */
-    public interface CurrentVersion {
-        /** Remembers nothing, and accepts every version. */
-        CurrentVersion ANY = checksum -> true;
-
-        /** Records a durable version as the current one. Returns false instead if another one is recorded. */
-        boolean adopt(int checksum);
-
-        /** Durably forgets the current version, which is about to be replaced. */
-        default void forget() throws IOException {}
-    }
 
     /**
      * Creates a handle without accessing the disk.

@@ -1,5 +1,6 @@
 package io.murmur.storage.file;
 
+import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.message.LogPosition;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what the store's other files must contain, so that a start detects if one of them was deleted, shortened or
+ * Records what a node's other files must contain, so that a start detects if one of them was deleted, shortened or
  * replaced by an older version (R. Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
  * The layout, in bytes, is:
  *
@@ -32,18 +33,19 @@ public final class ProgressFile {
 
     private static final String NAME = FOLDER + "/store";
     private static final long MAGIC = 0x4D75_726D_5072_6F31L;
-    private static final int BODY_BYTES = 48;
+    private static final int BODY_BYTES = 56;
     private static final long UNKNOWN = -1;
 
     /** The files whose current version is recorded. */
     public enum Metadata {
         MANIFEST,
-        SLOTS
+        SLOTS,
+        VOTES
     }
 
     private final Disk disk;
     private final Map<Metadata, Long> checksums =
-            new EnumMap<>(Map.of(Metadata.MANIFEST, UNKNOWN, Metadata.SLOTS, UNKNOWN));
+            new EnumMap<>(Map.of(Metadata.MANIFEST, UNKNOWN, Metadata.SLOTS, UNKNOWN, Metadata.VOTES, UNKNOWN));
     private long firstSegment;
     private volatile LogPosition logEnd = LogPosition.START;
     private boolean isEnabled;
@@ -100,8 +102,8 @@ public final class ProgressFile {
     }
 
     /** Returns the record of a file's current version. */
-    public ChecksummedFile.CurrentVersion versionOf(Metadata metadata) {
-        return new ChecksummedFile.CurrentVersion() {
+    public CurrentVersion versionOf(Metadata metadata) {
+        return new CurrentVersion() {
             @Override
             public boolean adopt(int checksum) {
                 return adoptChecksum(metadata, Integer.toUnsignedLong(checksum));
