@@ -19,7 +19,6 @@ x-node: &node
   stop_grace_period: 30s
   restart: unless-stopped
   healthcheck:
-    # With security on, only 'live' can be checked.
     test: [CMD, murmur-health, cluster]
     interval: 3s
     timeout: 5s

@@ -29,6 +29,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -245,5 +246,18 @@ class HttpSecurityTest {
         assertThat(status("--tls-trust", files.file("foreign-ca.pem").toString())
                         .err())
                 .contains("its certificate is not signed by a trusted CA");
+    }
+
+    @Test
+    @Tag("slow")
+    void containerHealthCheckUsesHttps() throws Exception {
+        for (String check : List.of("live", "cluster", "unknown")) {
+            ProcessBuilder script = new ProcessBuilder("../docker/in-container/murmur-health", check);
+            script.environment()
+                    .put("MURMUR_HTTP_PORT", Integer.toString(cluster.node("a").httpPort()));
+            int expected = get("/health/" + check, null).statusCode() == 200 ? 0 : 1;
+
+            assertThat(script.start().waitFor()).as(check).isEqualTo(expected);
+        }
     }
 }
