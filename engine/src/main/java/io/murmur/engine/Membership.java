@@ -51,6 +51,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -145,6 +146,9 @@ public final class Membership {
 
     private static final int MAX_CONCURRENT_BOOTSTRAPS = 2;
 
+    /** Limits the wait for handshakes, which clients could prolong forever. By default, it outlasts their timeout. */
+    private static final int MAX_FOUNDING_DELAYS = 6;
+
     private final Environment environment;
     private final Settings settings;
     private final MembershipListener listener;
@@ -157,6 +161,7 @@ public final class Membership {
     private @Nullable Gossiper gossiper;
 
     private long startedNanos;
+    private BooleanSupplier hasPendingHandshake = () -> false;
     private final Set<NodeId> previousMembers = new LinkedHashSet<>();
     private @Nullable Ring previousRing;
     private @Nullable EndedRingChange ended;
@@ -297,6 +302,11 @@ public final class Membership {
         }
     }
 
+    /** Sets the test for an inbound connection that has not identified itself yet, and so may be from a member. */
+    public void watchHandshakes(BooleanSupplier isAnyPending) {
+        hasPendingHandshake = isAnyPending;
+    }
+
     /** Records that another node has accepted this node's identity. */
     public void onAcceptedByPeer() {
         identities.onAcceptedByPeer();
@@ -355,8 +365,13 @@ public final class Membership {
         if (!settings.replaces().isEmpty()) {
             return "waiting for the cluster of '" + settings.replaces() + "'; 'seeds' must include a live member";
         }
-        return gossipUptime().compareTo(settings.foundingDelay()) < 0
-                ? "waiting for members of an existing cluster to connect ('founding-delay')"
+        if (gossipUptime().compareTo(settings.foundingDelay()) < 0) {
+            return "waiting for members of an existing cluster to connect ('founding-delay')";
+        }
+        // A member connects within a second, but the first TLS handshake of a JVM can take several.
+        Duration maxDelay = settings.foundingDelay().multipliedBy(MAX_FOUNDING_DELAYS);
+        return gossipUptime().compareTo(maxDelay) < 0 && hasPendingHandshake.getAsBoolean()
+                ? "waiting for the handshake of a connection that may be from a member"
                 : null;
     }
 

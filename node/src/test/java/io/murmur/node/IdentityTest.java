@@ -13,9 +13,13 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
 import io.murmur.node.net.FreePorts;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -120,6 +124,21 @@ public class IdentityTest {
             try (MurmurClient client = cluster.client()) {
                 assertThat(TestCluster.strings(client).get("key-1", QUORUM)).contains("old");
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void seedFoundsNoClusterDuringSlowHandshake() throws Exception {
+        try (TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of("founding-delay", "2s"))) {
+            Node seed = cluster.start("a");
+            try (Socket silent = new Socket()) {
+                silent.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), cluster.port("a")));
+                Await.until(
+                        "the seed waits",
+                        () -> Http.get(seed, "/health/ready").body().contains("handshake"));
+            }
+            assertThat(seed.awaitReady(50, TimeUnit.SECONDS)).isTrue();
         }
     }
 

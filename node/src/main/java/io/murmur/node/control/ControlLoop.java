@@ -148,6 +148,7 @@ public final class ControlLoop implements MembershipListener {
         run(() -> {
             lastRing = storedRing;
             server = inboundServer;
+            membership().watchHandshakes(inboundServer::hasPendingHandshake);
             links = new PeerLinks(
                     self,
                     loop,

@@ -439,6 +439,10 @@ public final class Server implements PeerLinks.InboundConnections {
         return connections.stream().anyMatch(ServerConnection::isClient);
     }
 
+    public boolean hasPendingHandshake() {
+        return connections.stream().anyMatch(ServerConnection::isInHandshake);
+    }
+
     boolean isDraining() {
         return draining;
     }

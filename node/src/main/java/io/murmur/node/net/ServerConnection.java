@@ -134,6 +134,10 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         return stage == Stage.ESTABLISHED && peer == null;
     }
 
+    boolean isInHandshake() {
+        return stage.compareTo(Stage.ESTABLISHED) < 0;
+    }
+
     /** Returns the channel, or an empty stream if it is not active yet. */
     Stream<Channel> channel() {
         return Stream.ofNullable(channel);
