@@ -64,6 +64,9 @@ class ReplicationFactorTest {
             assertThatThrownBy(() -> client.alterCache(
                             "default", CacheOptions.defaults().replicas(2).maxEntries(5)))
                     .hasMessageContaining("separate request");
+            assertThatThrownBy(() ->
+                            client.alterCache("default", CacheOptions.defaults().replicas(1)))
+                    .hasMessageContainingAll("would then leave no replica", "--accept-risk");
             cluster.stop("d");
             Await.until(
                     "the node counts as stopped", () -> run(cluster, "status").contains(" stopped  "));

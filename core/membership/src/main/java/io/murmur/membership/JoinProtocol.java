@@ -5,6 +5,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingChangeRisks;
 import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import java.io.IOException;
@@ -43,8 +44,11 @@ public final class JoinProtocol {
     private final Consumer<String> onRejected;
     private Timers.Timer retryTimer = () -> {};
 
-    /** The dead member that an operator has chosen for this node, or for its previous identity, to replace. */
-    private @Nullable NodeId replaces;
+    /** The dead member that an operator has chosen for this node to replace. */
+    private final @Nullable NodeId replaces;
+
+    /** The dead member that the previous identity was replacing. It is stored, because an abort erases that change. */
+    private @Nullable NodeId inherited;
 
     private boolean wasInRing;
     private boolean wasMember;
@@ -101,6 +105,7 @@ public final class JoinProtocol {
                 previousIdentity,
                 onRejected,
                 RingFiles.loadWasMember(store));
+        admission.inherited = RingFiles.loadReplaces(store);
         consensus.onAdopted(admission::checkRing);
         Ring ring = consensus.ring();
         if (ring != null) {
@@ -117,6 +122,9 @@ public final class JoinProtocol {
 
     private void checkRing(Ring ring) {
         Member known = ring.member(self.id());
+        if (inherited != null && (known != null || ring.member(inherited) == null)) {
+            storeInherited(null, () -> {});
+        }
         if (known != null) {
             wasInRing = true;
             storeWasMember(ring.members().contains(known));
@@ -144,8 +152,15 @@ public final class JoinProtocol {
                 .map(Member::id)
                 .findFirst()
                 .orElse(null);
-        if (previous == null || (replaces != null && ring.member(replaces) != null)) {
-            join(ring, replaces);
+        NodeId chosen = replaces == null ? inherited : replaces;
+        boolean isChosenInRing = chosen != null && ring.member(chosen) != null;
+        if (chosen != null && isChosenInRing && !isDead(chosen)) {
+            LOG.info("{}: waiting until '{}' is confirmed dead, to replace it", self.name(), Ring.nameOf(ring, chosen));
+            scheduleCheck();
+            return;
+        }
+        if (previous == null || isChosenInRing) {
+            join(ring, chosen);
             return;
         }
         switch (previousIdentity.of(previous)) {
@@ -176,14 +191,18 @@ public final class JoinProtocol {
             return;
         }
         RingChange blocked = transition.change();
-        if (dead == null) {
-            replaces = RingSteps.deadMember(blocked);
-        }
         LOG.warn(
                 "{}: aborting a ring change that waits for the dead node whose place this node takes: {}",
                 self.name(),
                 RingSteps.describe(ring, blocked));
-        request(ring, new RingChange.Abort(blocked.subject()));
+        storeInherited(
+                dead == null ? RingSteps.deadMember(blocked) : inherited,
+                () -> request(ring, new RingChange.Abort(blocked.subject())));
+    }
+
+    private void storeInherited(@Nullable NodeId dead, Runnable onDurable) {
+        inherited = dead;
+        store.save(RingFiles.REPLACES, RingFiles.replaces(dead), onDurable);
     }
 
     /** Returns whether a change waits for a dead node: the previous identity, {@code dead} or its replacement. */
@@ -196,7 +215,9 @@ public final class JoinProtocol {
             }
         }
         // With a second dead member, this node's change could be blocked in turn, so an operator must decide.
-        return dead != null && removed == null && RingSteps.needs(ring, dead) && isDead(dead);
+        return dead != null
+                && removed == null
+                && RingSteps.blockingNodes(ring, dead::equals).contains(dead);
     }
 
     private boolean isPreviousIdentity(Member member) {
@@ -227,7 +248,13 @@ public final class JoinProtocol {
     private void onResult(Ring ring, RingChange change, RingChangeResult result) {
         isRequestInFlight = false;
         switch (result) {
-            case RingChangeResult.Started ignored -> backoff.reset();
+            case RingChangeResult.Started ignored -> {
+                backoff.reset();
+                if (change instanceof RingChange.Join || change instanceof RingChange.Replace) {
+                    RingChangeRisks.ofPlacement(ring, change)
+                            .forEach(risk -> LOG.warn("{}: unless 'abort' cancels its join, {}", self.name(), risk));
+                }
+            }
             case RingChangeResult.Refused(String reason, boolean isRetryable)
             when !isRetryable && ring.equals(consensus.ring()) -> {
                 stop(reason);

@@ -2,9 +2,11 @@ package io.murmur.membership;
 
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.wire.PeerFormat;
+import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
@@ -38,6 +40,9 @@ final class RingFiles {
 
     /** The file that holds the epoch of the ring that this node took over from a former member's data directory. */
     static final String INHERITED = "inherited";
+
+    /** The file that holds the dead member whose replacement this node continues, until this node is in the ring. */
+    static final String REPLACES = "replaces";
 
     private static final byte FORMAT = 5;
 
@@ -168,6 +173,19 @@ final class RingFiles {
         return wasMember != null && wasMember;
     }
 
+    static byte[] replaces(@Nullable NodeId dead) {
+        WireWriter out = newWriter();
+        out.writeByte(dead == null ? 0 : 1);
+        if (dead != null) {
+            CellCodec.writeNode(out, dead);
+        }
+        return out.toByteArray();
+    }
+
+    static @Nullable NodeId loadReplaces(RingStore store) throws IOException {
+        return load(store, REPLACES, in -> in.readBoolean() ? CellCodec.readNode(in) : null);
+    }
+
     private static WireWriter newWriter() {
         WireWriter out = new WireWriter();
         out.writeByte(FORMAT);
@@ -175,6 +193,7 @@ final class RingFiles {
     }
 
     private interface Decoder<T> {
+        @Nullable
         T read(WireReader in) throws IOException;
     }
 

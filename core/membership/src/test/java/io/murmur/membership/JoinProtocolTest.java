@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how node c joins a ring whose only voter is node a. */
 class JoinProtocolTest {
@@ -28,6 +30,8 @@ class JoinProtocolTest {
     private final List<String> rejections = new ArrayList<>();
     private PreviousIdentity.Verdict verdict = PreviousIdentity.Verdict.REPLACE;
 
+    private NodeId alive = A;
+
     private void start(Member self, @Nullable NodeId replaces) throws IOException {
         JoinProtocol.start(
                 self,
@@ -36,7 +40,7 @@ class JoinProtocolTest {
                 fixture.store,
                 fixture.timers,
                 fixture.random(),
-                previous -> verdict,
+                node -> node.equals(alive) ? PreviousIdentity.Verdict.WAIT : verdict,
                 rejections::add);
         fixture.runPending();
     }
@@ -134,35 +138,48 @@ class JoinProtocolTest {
     }
 
     @Test
-    void replacesConfiguredDeadMember() throws IOException {
+    void replacesConfiguredMemberOnlyOnceItIsDead() throws IOException {
+        alive = B;
         fixture.receive(A, new RingMessage.Decided(1, STABLE));
         start(SELF, B);
+        fixture.advance(60_000);
+        assertThat(fixture.sent).isEmpty();
 
+        alive = A;
         assertThat(acceptNextProposal()).isEqualTo(step(STABLE, new RingChange.Replace(B, SELF)));
     }
 
     @Test
     void abortsOtherReplacementOnlyOnceItIsDead() throws IOException {
         Ring joint = step(STABLE, new RingChange.Replace(B, Nodes.member(3)));
-        verdict = PreviousIdentity.Verdict.WAIT;
+        alive = Nodes.id(3);
         fixture.receive(A, new RingMessage.Decided(1, joint));
         start(SELF, B);
         fixture.advance(60_000);
         assertThat(fixture.sent).isEmpty();
 
-        verdict = PreviousIdentity.Verdict.REPLACE;
-
+        alive = A;
         assertAbortsAndThenStarts(joint, new RingChange.Replace(B, SELF));
     }
 
-    @Test
-    void continuesReplacementThatItsPreviousIdentityStarted() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void continuesInheritedReplacementAfterRestartUnlessMemberIsRemoved(boolean isRemoved) throws Exception {
         Member previous = new Member(Nodes.id(3), SELF.name(), SELF.host(), SELF.port(), SELF.region(), SELF.zone(), 1);
         Ring joint = step(STABLE, new RingChange.Replace(B, previous));
         fixture.receive(A, new RingMessage.Decided(1, joint));
         start(SELF, null);
+        Ring aborted = acceptNextProposal();
+        fixture.restart();
+        fixture.sent.clear();
+        Ring ring = isRemoved ? done(step(aborted, new RingChange.Remove(B))) : aborted;
+        fixture.receive(A, new RingMessage.Decided(1, ring));
 
-        assertAbortsAndThenStarts(joint, new RingChange.Replace(B, SELF));
+        start(SELF, null);
+
+        assertThat(acceptNextProposal())
+                .isEqualTo(step(ring, isRemoved ? new RingChange.Join(SELF) : new RingChange.Replace(B, SELF)));
+        assertThat(RingFiles.loadReplaces(fixture.store)).isNull();
     }
 
     @Test

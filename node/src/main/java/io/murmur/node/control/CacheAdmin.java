@@ -13,6 +13,7 @@ import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingChangeRisks;
 import io.murmur.node.config.CacheSettingsParser;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -132,14 +133,24 @@ public final class CacheAdmin {
                     throw new IllegalArgumentException("changing the replicas of cache '" + name
                             + "' moves data; change its other settings in a separate request");
                 }
-                RingChange change = new RingChange.SetReplicas(name, requested.replicas());
-                return propose(callback -> engine.change(change, callback)).thenApply(ignored -> requested);
+                return setReplicas(ring, new RingChange.SetReplicas(name, requested.replicas()))
+                        .thenApply(ignored -> requested);
             }
             if (requested.equals(previous)) {
                 return CompletableFuture.completedFuture(requested);
             }
             return propose(new CacheChange.Alter(previous, requested)).thenApply(ignored -> requested);
         });
+    }
+
+    private CompletableFuture<Void> setReplicas(Ring ring, RingChange change) {
+        return CompletableFuture.supplyAsync(() -> RingChangeRisks.ofPlacement(ring, change), loop)
+                .thenCompose(risks -> risks.isEmpty()
+                        ? propose(callback -> engine.change(change, callback))
+                        : CompletableFuture.failedFuture(new Refused(
+                                "nothing was changed: " + String.join("; ", risks)
+                                        + ". To proceed anyway, run './murmur replicas' with --cache and --accept-risk",
+                                false)));
     }
 
     /** Removes all entries that were written to a cache before this call. Waits for the regions of its write level. */

@@ -29,7 +29,7 @@ public final class RingChangeRisks {
     private RingChangeRisks() {}
 
     /**
-     * Returns a sentence for each risk of a change. Plans the next ring, so do not call it on an event loop.
+     * Returns a sentence for each risk of a change. Plans the next ring, so never call it on a shard's event loop.
      *
      * @throws RingSteps.Refused if the change cannot start
      */
@@ -41,8 +41,7 @@ public final class RingChangeRisks {
         Ring joint = RingSteps.start(ring, change);
         Ring next = joint.transition() == null ? joint : RingSteps.complete(ring, joint);
         List<String> risks = new ArrayList<>();
-        RingSteps.pendingNodes(joint).stream()
-                .filter(isDead)
+        RingSteps.blockingNodes(joint, isDead)
                 .forEach(node -> risks.add("'" + Ring.nameOf(joint, node)
                         + "' is down, so the change would wait for it, and requests may fail meanwhile"));
         cachesByReplication(ring, next).forEach((replication, names) -> {
@@ -53,6 +52,15 @@ public final class RingChangeRisks {
             lostTolerance(before, after).forEach(risk -> risks.add(risk + caches));
         });
         return risks;
+    }
+
+    /** Like {@link #of}, but ignores dead nodes, and finds no risk in a change that cannot start. */
+    public static List<String> ofPlacement(Ring ring, RingChange change) {
+        try {
+            return of(ring, change, node -> false);
+        } catch (RingSteps.Refused e) {
+            return List.of();
+        }
     }
 
     private static Map<Replication, List<String>> cachesByReplication(Ring ring, Ring next) {

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -302,17 +303,29 @@ public final class RingSteps {
         return pendingNodes;
     }
 
-    /** Returns whether the change in progress needs a member, either to catch up or as a source. */
-    public static boolean needs(Ring ring, NodeId member) {
-        Set<NodeId> others = ring.members().stream()
-                .map(Member::id)
-                .filter(node -> !node.equals(member))
-                .collect(Collectors.toSet());
-        Set<NodeId> pending = pendingNodes(ring);
-        return pending.contains(member)
-                || pending.stream()
-                        .flatMap(node -> partitionsToCatchUp(ring, node).stream())
-                        .anyMatch(partition -> !hasEnoughSources(ring, partition, others, List.of(ring.replicas())));
+    /** Returns the dead nodes for which the change in progress waits, either to catch up or as sources. */
+    public static Set<NodeId> blockingNodes(Ring ring, Predicate<NodeId> isDead) {
+        Set<Integer> factors = new TreeSet<>(Set.of(ring.replicas()));
+        ring.caches()
+                .values()
+                .forEach(cache -> factors.add(ring.replication(cache).current()));
+        Set<NodeId> dead =
+                ring.participants().stream().map(Member::id).filter(isDead).collect(Collectors.toSet());
+        Set<NodeId> needed = new TreeSet<>();
+        for (NodeId node : pendingNodes(ring)) {
+            needed.add(node);
+            for (int partition : partitionsToCatchUp(ring, node)) {
+                List<NodeId> sources = sources(ring, node, partition);
+                Set<NodeId> readable = new TreeSet<>(sources);
+                readable.removeAll(dead);
+                readable.add(node);
+                if (ReplicationSteps.isLowering(ring) || !hasEnoughSources(ring, partition, readable, factors)) {
+                    needed.addAll(sources);
+                }
+            }
+        }
+        needed.retainAll(dead);
+        return needed;
     }
 
     /** Returns all partitions that a node must stream in the current change, including those it has finished. */

@@ -7,6 +7,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.RingSteps.Refused;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,5 +89,23 @@ class RingChangeRisksTest {
                 .singleElement()
                 .asString()
                 .startsWith("'ea2' is down");
+    }
+
+    @Test
+    void reportsDeadSourceOnlyIfTheOthersDoNotSuffice() throws Refused {
+        RingChange leave = new RingChange.Leave(id("ea1"));
+        RingChange replace = new RingChange.Replace(id("ec1"), member("ec2"));
+        Predicate<NodeId> isDead = id("ea1")::equals;
+
+        assertThat(RingChangeRisks.of(ring("ea1 ea2 eb1 ec1", 3), leave, isDead))
+                .isEmpty();
+        assertThat(RingChangeRisks.of(ring("ea1 ea2 eb1 ec1", 1), leave, isDead))
+                .singleElement()
+                .asString()
+                .startsWith("'ea1' is down");
+        assertThat(RingChangeRisks.of(ring("ea1 eb1 ec1", 3), replace, isDead))
+                .singleElement()
+                .asString()
+                .startsWith("'ea1' is down");
     }
 }
