@@ -111,7 +111,10 @@ class CacheLifecycleTest {
             cache(client, "sessions").put("key", "old", ALL);
             cluster.stop("c");
 
-            assertThat(run("cache", "drop", "sessions")).isEqualTo("0: cache 'sessions' was dropped\n");
+            assertThat(run("cache", "drop", "sessions", "--dry-run")).startsWith("0: would delete ");
+            assertThat(run("cache", "drop", "sessions"))
+                    .startsWith("0: deleting ")
+                    .endsWith("cache 'sessions' was dropped\n");
             assertThatThrownBy(() -> cache(client, "sessions").get("key", QUORUM))
                     .isInstanceOf(InvalidRequestException.class)
                     .hasMessageContaining("there is no cache 'sessions'");
@@ -193,7 +196,11 @@ class CacheLifecycleTest {
                 cache.put("user:43:" + key, "value", QUORUM);
             }
 
-            assertThat(run("cache", "clear", "default", "--prefix", "user:42:")).isEqualTo("0: 50 keys deleted\n");
+            assertThat(run("cache", "clear", "default", "--dry-run"))
+                    .matches("0: would delete .* keys .* of cache 'default'\nDry run.*\n");
+            assertThat(run("cache", "clear", "default", "--prefix", "user:42:"))
+                    .startsWith("0: deleting the keys that start with 'user:42:'")
+                    .endsWith("\n50 keys deleted\n");
 
             assertThat(run("cache", "clear", "murmur.functions", "--prefix", "x"))
                     .doesNotStartWith("0")
@@ -202,7 +209,9 @@ class CacheLifecycleTest {
                     .contains("there is no cache 'murmur.functions'");
             assertThat(cache.get("user:42:7", QUORUM)).isEmpty();
             assertThat(cache.get("user:43:7", QUORUM)).contains("value");
-            assertThat(run("cache", "clear", "default")).isEqualTo("0: cache 'default' is cleared\n");
+            assertThat(run("cache", "clear", "default"))
+                    .startsWith("0: deleting ")
+                    .endsWith("cache 'default' is cleared\n");
             assertThat(cache.get("user:43:7", QUORUM)).isEmpty();
         }
     }

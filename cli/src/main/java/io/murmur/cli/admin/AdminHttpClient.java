@@ -109,6 +109,16 @@ final class AdminHttpClient {
                 .toList());
     }
 
+    /** Returns the epoch of a member's ring, or 0 if it is unreachable or another cluster has its address. */
+    long epochOf(NodeStatus member) throws InterruptedException {
+        try {
+            ClusterStatus view = ApiJson.read(get(member.http(), "/cluster", MEMBER_VIEW_TIMEOUT), ClusterStatus.class);
+            return view.nodes().stream().anyMatch(known -> known.id().equals(member.id())) ? view.epoch() : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
     /** Returns why a node considers it unsafe to be stopped, or null if it is safe. Needs no credentials. */
     @Nullable
     String stopProblem(String nodeAddress) throws IOException, InterruptedException {

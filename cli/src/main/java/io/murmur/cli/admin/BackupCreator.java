@@ -22,6 +22,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -59,7 +63,7 @@ final class BackupCreator {
         PrintWriter out = command.getOut();
         Instant startTime = Instant.now();
         String name = Backup.nameAt(startTime);
-        ClusterStatus cluster = node.cluster();
+        ClusterStatus cluster = currentCluster(node);
         // Read the ring first: a node that becomes an owner later may not have the data in its snapshot.
         RingStatus ring = node.ring();
         List<CacheStatus> caches = node.caches().caches();
@@ -103,6 +107,26 @@ final class BackupCreator {
             out.flush();
             return backup;
         }
+    }
+
+    /** Returns the contacted node's view once its ring is current. An older ring may omit the nodes with the data. */
+    private ClusterStatus currentCluster(AdminHttpClient node) throws IOException, InterruptedException {
+        ClusterStatus cluster = node.cluster();
+        AtomicLong newest = new AtomicLong();
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            threads.invokeAll(cluster.participants().stream()
+                    .<Callable<Long>>map(member -> () -> newest.accumulateAndGet(node.epochOf(member), Math::max))
+                    .toList());
+        }
+        if (cluster.epoch() < newest.get()) {
+            Thread.sleep(graceMillis);
+            cluster = node.cluster();
+        }
+        if (cluster.epoch() < newest.get()) {
+            throw new IOException("backup failed: '" + cluster.node() + "' has the outdated ring of epoch "
+                    + cluster.epoch() + " instead of " + newest + "; choose another node with --http");
+        }
+        return cluster;
     }
 
     /** Returns a cache in which a QUORUM write might exist only on the missing nodes, if there is one. */

@@ -7,6 +7,8 @@ import io.murmur.cli.common.Subcommand;
 import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,10 +27,13 @@ final class BackupListCommand extends Subcommand {
         PrintWriter out = out();
         BackupRepository backups = folder.open();
         TextTable table = new TextTable("backup", "cluster", "caches", "bytes");
-        for (String name : backups.names()) {
-            Backup backup = backups.read(name);
+        List<String> errors = new ArrayList<>();
+        for (Backup backup : backups.readIntact(backups.names(), errors::add)) {
             table.row(
-                    name, backup.cluster(), Integer.toString(backup.caches().size()), ByteSizes.format(backup.bytes()));
+                    backup.name(),
+                    backup.cluster(),
+                    Integer.toString(backup.caches().size()),
+                    ByteSizes.format(backup.bytes()));
         }
         table.print(out);
         for (ChangeArchive archive : backups.changes()) {
@@ -37,6 +42,9 @@ final class BackupListCommand extends Subcommand {
                             "changes of cache '" + archive.cache() + "' were saved until " + last.savedAt()));
         }
         out.flush();
+        if (!errors.isEmpty()) {
+            throw new IOException(String.join("\n", errors));
+        }
         return 0;
     }
 }

@@ -1,9 +1,12 @@
 package io.murmur.cli.admin;
 
+import io.murmur.cli.backup.Backup;
+import io.murmur.cli.backup.BackupRepository;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,11 +25,29 @@ final class BackupRemoveCommand extends Subcommand {
     @Option(names = "--backup", paramLabel = "NAME", required = true, description = "the backup to delete")
     private String name = "";
 
+    @Mixin
+    private DeletionPreview preview = new DeletionPreview();
+
     @Override
     public Integer call() throws IOException {
         PrintWriter out = out();
-        out.println(name + " removed; " + ByteSizes.format(folder.open().remove(name)) + " freed");
-        out.flush();
+        BackupRepository backups = folder.open();
+        if (preview.announce(losses(backups), out)) {
+            out.println(name + " removed; " + ByteSizes.format(backups.remove(name)) + " freed");
+            out.flush();
+        }
         return 0;
+    }
+
+    private List<String> losses(BackupRepository backups) throws IOException {
+        Backup backup = backups.read(name);
+        List<String> names = backups.names();
+        String loss = (names.size() == 1 ? "the only backup" : "one of " + names.size() + " backups") + ": " + name
+                + " of cluster '" + backup.cluster() + "' (" + ByteSizes.format(backup.bytes()) + ")";
+        return names.size() > 1
+                        && name.equals(names.getFirst())
+                        && !backups.changes().isEmpty()
+                ? List.of(loss, "the archived changes from before " + names.get(1))
+                : List.of(loss);
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.RemovalStatus;
@@ -41,10 +42,17 @@ final class CacheClearCommand extends Subcommand {
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
+    @Mixin
+    private DeletionPreview preview = new DeletionPreview();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         ObjectNode change = AdminHttpClient.changeRequest("clear").put("cache", name);
         PrintWriter out = out();
+        String selection = prefix == null ? "" : "the keys that start with '" + prefix + "' among ";
+        if (!preview.announce(Lists.transform(DeletionPreview.keysOf(node, name::equals), selection::concat), out)) {
+            return 0;
+        }
         if (prefix == null) {
             node.changeCache(change);
             out.println("cache '" + name + "' is cleared");

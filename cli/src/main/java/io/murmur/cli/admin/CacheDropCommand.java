@@ -1,8 +1,9 @@
 package io.murmur.cli.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cli.common.Subcommand;
+import io.murmur.model.Database;
 import java.io.IOException;
+import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -26,11 +27,17 @@ final class CacheDropCommand extends Subcommand {
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
 
+    @Mixin
+    private DeletionPreview preview = new DeletionPreview();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        ObjectNode change = AdminHttpClient.changeRequest("drop").put("cache", name);
-        node.changeCache(change);
-        out().println("cache '" + name + "' was dropped");
+        Predicate<String> isDropped =
+                cache -> cache.equals(name) || Database.of(cache).parent().equals(name);
+        if (preview.announce(DeletionPreview.keysOf(node, isDropped), out())) {
+            node.changeCache(AdminHttpClient.changeRequest("drop").put("cache", name));
+            out().println("cache '" + name + "' was dropped");
+        }
         return 0;
     }
 }

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -140,7 +141,13 @@ public final class BackupRepository {
         byte[] content = (identity + "\n").getBytes(StandardCharsets.UTF_8);
         // The file's name identifies the cluster, so that a backup needs no permission to read a bucket.
         String claim = CLAIMS + "/" + UUID.nameUUIDFromBytes(content) + CLAIM_SUFFIX;
-        if (claims().isEmpty() && hasOnlyDataOf(cluster, ring)) {
+        if (claims().isEmpty()) {
+            if (!hasOnlyDataOf(cluster, ring)) {
+                throw new IOException("nothing was saved or removed: " + store.locate("")
+                        + " may have been used by a cluster other than " + identity
+                        + "; see ./murmur backup list. If all its data is from this cluster, create the empty file "
+                        + store.locate(claim) + ". Otherwise give this cluster a new directory or prefix");
+            }
             store.write(claim, content);
         }
         // Of two clusters that claim the location concurrently, at least one finds the other's file.
@@ -161,17 +168,32 @@ public final class BackupRepository {
     /** Returns whether an unclaimed location, as release 0.2.0 leaves it, certainly has no other cluster's data. */
     private boolean hasOnlyDataOf(String cluster, RingStatus ring) throws IOException {
         List<String> names = names();
-        return names.isEmpty() ? changes().isEmpty() : areFromCluster(names, cluster, BackupOwners.ofRing(ring));
+        List<Backup> intact = readIntact(names, error -> {});
+        return names.isEmpty()
+                ? changes().isEmpty()
+                : intact.size() == names.size() && areFromCluster(intact, cluster, BackupOwners.ofRing(ring));
+    }
+
+    /** Reads the manifests of backups. Omits each damaged one, and passes its error message to {@code onDamaged}. */
+    public List<Backup> readIntact(List<String> names, Consumer<String> onDamaged) throws IOException {
+        List<Backup> intact = new ArrayList<>();
+        for (String name : names) {
+            try {
+                intact.add(read(name));
+            } catch (DamagedManifest e) {
+                onDamaged.accept(String.valueOf(e.getMessage()));
+            }
+        }
+        return intact;
     }
 
     /**
      * Returns whether all backups have the cluster's name, and share a node with {@code owners} or with a later backup.
      * A node id never appears in two clusters.
      */
-    private boolean areFromCluster(List<String> names, String cluster, BackupOwners owners) throws IOException {
+    private static boolean areFromCluster(List<Backup> backups, String cluster, BackupOwners owners) {
         Set<String> knownNodes = new HashSet<>(owners.nodes());
-        for (String name : names.reversed()) {
-            Backup backup = read(name);
+        for (Backup backup : backups.reversed()) {
             Set<String> nodes = backup.owners().nodes();
             if (!backup.cluster().equals(cluster) || Collections.disjoint(knownNodes, nodes)) {
                 return false;
@@ -183,7 +205,8 @@ public final class BackupRepository {
 
     /** Returns a backup that was selected as the latest, or throws if an earlier one may be from another cluster. */
     private Backup requireUnambiguous(Backup latest) throws IOException {
-        if (claims().isEmpty() && !areFromCluster(namesBefore(latest), latest.cluster(), latest.owners())) {
+        if (claims().isEmpty()
+                && !areFromCluster(readIntact(namesBefore(latest), error -> {}), latest.cluster(), latest.owners())) {
             throw new IOException(
                     store.locate("") + " appears to have backups of several clusters; see ./murmur backup list,"
                             + " and choose one with --backup");
@@ -270,13 +293,21 @@ public final class BackupRepository {
         } catch (JsonProcessingException e) {
             throw damaged(manifest, e);
         } catch (BackupStore.Modified e) {
-            throw new IOException(e.getMessage() + ", or move it away and use another backup", e);
+            throw new DamagedManifest(e.getMessage() + ", or move it away and use another backup", e);
         }
         throw damaged(manifest, null);
     }
 
     private IOException damaged(String manifest, @Nullable Exception cause) {
-        return new IOException(store.locate(manifest) + " is damaged; move it away, and use another backup", cause);
+        return new DamagedManifest(store.locate(manifest) + " is damaged; move it away, and use another backup", cause);
+    }
+
+    private static final class DamagedManifest extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedManifest(String message, @Nullable Exception cause) {
+            super(message, cause);
+        }
     }
 
     static long checksum(JsonNode json) {

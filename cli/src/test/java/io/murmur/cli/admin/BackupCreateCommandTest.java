@@ -62,6 +62,7 @@ class BackupCreateCommandTest {
 
     private volatile String laterRing = "{'epoch': 2, 'owners': [['d', 'e', 'f']]}";
     private volatile Map<String, String> nodeIds = Map.of();
+    private volatile Map<String, Integer> epochs = Map.of();
     private Duration cleanupDelay = Duration.ofDays(1);
 
     @AfterEach
@@ -81,7 +82,7 @@ class BackupCreateCommandTest {
         }
         servers.values().forEach(HttpServer::start);
         // Use a long grace period unless a node hangs, so that no node is skipped for being slow.
-        String grace = hanging.isEmpty() ? "600000" : "500";
+        String grace = hanging.isEmpty() && epochs.isEmpty() ? "600000" : "500";
         return run(
                 new BackupCreateCommand(cleanupDelay),
                 location,
@@ -113,7 +114,8 @@ class BackupCreateCommandTest {
             return;
         }
         String page = switch (last) {
-            case "cluster" -> "{'node': 'a', 'nodes': [" + members() + "]}";
+            case "cluster" ->
+                "{'node': 'a', 'epoch': " + epochs.getOrDefault(name, 1) + ", 'nodes': [" + members() + "]}";
             case "caches" -> "{'caches': [{'name': 'default', 'replicas': 3}]}";
             // The ring changes while the snapshots are made.
             case "ring" ->
@@ -272,5 +274,24 @@ class BackupCreateCommandTest {
                 .filteredOn(line -> line.contains("used by a cluster other than"))
                 .hasSize(2);
         assertThat(new BackupRepository(folder).names()).isEqualTo(names);
+    }
+
+    @Test
+    void failsIfContactedNodeHasOutdatedRing() throws IOException {
+        epochs = Map.of("c", 2);
+
+        assertThat(create()).isEqualTo(1);
+        assertThat(out.toString()).contains("'a' has the outdated ring of epoch 1 instead of 2");
+    }
+
+    @Test
+    void dryRunOfRemoveKeepsTheOnlyBackup() throws IOException {
+        assertThat(create()).isZero();
+        String name = new BackupRepository(folder).read(null).name();
+
+        run(new BackupRemoveCommand(), folder.toString(), "--backup", name, "--dry-run");
+
+        assertThat(out.toString()).contains("would delete the only backup: " + name);
+        assertThat(new BackupRepository(folder).names()).containsExactly(name);
     }
 }

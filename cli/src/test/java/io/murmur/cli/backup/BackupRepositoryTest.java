@@ -2,6 +2,7 @@ package io.murmur.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.node.http.api.RingStatus;
@@ -225,5 +226,20 @@ class BackupRepositoryTest {
         new FolderStore(folder).write("changes/cache-default/000000000001-1-0-all.gz", new byte[2]);
 
         assertClaimFails("murmur", ring("1", "a"));
+    }
+
+    @Test
+    void damagedOldManifestPermitsRestoreAndManualClaim() throws IOException {
+        BackupRepository backups = new BackupRepository(folder);
+        Files.writeString(folder.resolve("backups/" + storeFrom(1, "a") + ".json"), "{");
+        String latest = storeFrom(2, "a");
+        assertThat(backups.read(null).name()).isEqualTo(latest);
+
+        String error =
+                catchThrowable(() -> backups.claim("murmur", ring("1", "a"))).toString();
+        new FolderStore(folder)
+                .write(error.replaceAll(".*create the empty file .*/(cluster/.*txt).*", "$1"), new byte[0]);
+
+        backups.claim("murmur", ring("1", "a"));
     }
 }

@@ -1,0 +1,48 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.murmur.migration.progress.ByteSizes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import picocli.CommandLine.Option;
+
+/** Prints what a command is about to delete. Also the picocli mixin with the option {@code --dry-run}. */
+final class DeletionPreview {
+
+    @Option(names = "--dry-run", description = "only show what would be deleted")
+    private boolean isDryRun;
+
+    /** Prints the losses, and returns whether the command should delete them. */
+    boolean announce(List<String> losses, PrintWriter out) {
+        losses.forEach(loss -> out.println((isDryRun ? "would delete " : "deleting ") + loss));
+        if (isDryRun) {
+            out.println("Dry run: nothing was changed.");
+        }
+        out.flush();
+        return !isDryRun;
+    }
+
+    /** Describes the keys that each selected cache has in the whole cluster. */
+    static List<String> keysOf(AdminHttpClient node, Predicate<String> isSelected)
+            throws IOException, InterruptedException {
+        try {
+            List<String> losses = new ArrayList<>();
+            for (JsonNode cache : node.get("/inspect/space").path("caches")) {
+                if (isSelected.test(cache.path("cache").asText())) {
+                    losses.add("%s %d keys (%s) of cache '%s'"
+                            .formatted(
+                                    cache.path("coverage").asDouble() < 1 ? "at least" : "about",
+                                    cache.path("keys").asLong(),
+                                    ByteSizes.format(cache.path("bytes").asLong()),
+                                    cache.path("cache").asText()));
+                }
+            }
+            return losses;
+        } catch (AdminHttpClient.Refused e) {
+            return List.of("an unknown number of keys (" + e.getMessage() + ")");
+        }
+    }
+}
