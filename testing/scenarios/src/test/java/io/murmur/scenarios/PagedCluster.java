@@ -209,7 +209,7 @@ final class PagedCluster {
     <T extends @Nullable Object> T inProcess(NodeId node, BiConsumer<MurmurProcess, Consumer<T>> task) {
         List<T> results = new ArrayList<>();
         world.runInProcess(node, process -> task.accept((MurmurProcess) process, results::add));
-        // A request outlives its deadline while it waits for another region, for up to the node's timeout.
+        // The request of a waiting client outlives its deadline.
         assertThat(world.runUntil(() -> !results.isEmpty(), Duration.ofMinutes(1)))
                 .as("%s", world.violations())
                 .isTrue();

@@ -19,6 +19,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -182,6 +183,20 @@ class RegionalPagesTest {
     }
 
     @Test
+    void changeEndsAtItsDeadlineWhileItsPagesAreDelayed() {
+        startWithList(Mutant.NONE, false);
+        cluster.dropBetweenRegions(RegionalPagesTest::carriesPages);
+        growInWest();
+        List<CasOutcome<Boolean>> outcomes = new ArrayList<>();
+
+        cluster.world()
+                .runInProcess(east, process -> cluster.startAppend((MurmurProcess) process, A, 1, outcomes::add));
+        cluster.run(4);
+
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Failed.class);
+    }
+
+    @Test
     void regionFetchesPagesThatHaveNotArrivedIfItCan() {
         startWithList(Mutant.NONE, true);
         cluster.dropBetweenRegions(RegionalPagesTest::carriesPages);
@@ -285,7 +300,7 @@ class RegionalPagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 4})
+    @ValueSource(longs = {1, 4, 802346840})
     @Tag("slow")
     void randomChangesDamageNoCollection(long seed) {
         boolean losesWest = seed % 2 == 0;

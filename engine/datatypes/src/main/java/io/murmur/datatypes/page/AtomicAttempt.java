@@ -270,7 +270,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             RunResult result;
             try {
                 if (!function.isDeletion()) {
-                    operation.store().fallbacks().requireResolved(key, current, level);
+                    operation.requireResolved(key, current);
                 }
                 Update<Object> step = function.applyToCell(current, wallMillis);
                 if (!(step instanceof Update.Put<Object> put) || !put.value().isPaged()) {
@@ -430,7 +430,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             if (view.hasTags(key)) {
                 operation.onTagsFound(key);
             }
-            operation.store().fallbacks().requireResolved(key, cell, level);
+            operation.requireResolved(key, cell);
             return cell;
         }
 

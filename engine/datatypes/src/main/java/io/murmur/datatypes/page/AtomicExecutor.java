@@ -71,6 +71,7 @@ public final class AtomicExecutor implements PageSource {
     private @Nullable CollectionCopies copies;
     private @Nullable StringUploads uploads;
     private Consistency changeLevel = Consistency.SERIAL;
+    private long changeDeadlineNanos;
 
     /** The keys at which a run has found tags. A root cannot carry them, so their strings stay flat. */
     private Set<Key> taggedKeys = Set.of();
@@ -170,6 +171,7 @@ public final class AtomicExecutor implements PageSource {
             UpdateFunction<R> function,
             Consumer<CasOutcome<R>> callback) {
         changeLevel = level;
+        changeDeadlineNanos = deadlineNanos;
         AtomicRequest.OneKey<R> request =
                 new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, function);
         new AtomicAttempt.OneKey<>(this, request, callback).submit();
@@ -192,6 +194,7 @@ public final class AtomicExecutor implements PageSource {
             update(key, level, sinceNanos, deadlineNanos, null, new OneKeyTask<>(key, task), callback);
         } else {
             changeLevel = level;
+            changeDeadlineNanos = deadlineNanos;
             new AtomicAttempt.Transaction<>(this, keys, level, sinceNanos, deadlineNanos, task, callback).submit();
         }
     }
@@ -257,7 +260,7 @@ public final class AtomicExecutor implements PageSource {
         Function<Key, CompletableFuture<Void>> resolve = key -> requests.get(key)
                 .thenCompose(cell -> Fallback.of(cell.orElse(null)) == null
                         ? completedFuture(null)
-                        : store.fallbacks().resolve(key, Consistency.EACH_QUORUM));
+                        : resolve(key, Consistency.EACH_QUORUM, requests.deadlineNanos()));
         return pages.fetch(missing, requests)
                 .thenCompose(areFound -> areFound
                         ? completedFuture(true)
@@ -421,9 +424,22 @@ public final class AtomicExecutor implements PageSource {
         return requests(isExtended ? now + MIN_PAGE_TIMEOUT_NANOS : deadlineNanos);
     }
 
-    /** Returns the requests for one step of a task that may outlive the deadline. */
+    /** Returns the requests for one step of a long task. Only the task of a {@link Caller} outlives the deadline. */
     PageRequests newRequests() {
-        return requests(nowNanos() + STEP_TIMEOUT_NANOS);
+        return requests(mayOutliveDeadline() ? nowNanos() + STEP_TIMEOUT_NANOS : changeDeadlineNanos);
+    }
+
+    /** Ends the current run if the cell is a root whose pages may be missing in the quorum of the change's level. */
+    void requireResolved(Key key, Cell cell) {
+        if (store.fallbacks().isUnresolved(cell, changeLevel)) {
+            throw new RunResult.Restart(() -> resolve(key, changeLevel, changeDeadlineNanos)).toException();
+        }
+    }
+
+    private CompletableFuture<Void> resolve(Key key, Consistency level, long deadlineNanos) {
+        return mayOutliveDeadline()
+                ? store.fallbacks().resolve(key, level)
+                : store.fallbacks().resolveUntil(key, level, deadlineNanos);
     }
 
     PageRequests requests(long deadlineNanos) {

@@ -2,6 +2,8 @@ package io.murmur.datatypes.page;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.murmur.cluster.Loop;
+import io.murmur.cluster.Timers;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.tree.PageName;
 import io.murmur.datatypes.tree.PageWalk;
@@ -9,6 +11,7 @@ import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.protocol.Failure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,12 +44,26 @@ final class FallbackResolver {
         this.store = store;
     }
 
-    /** Ends the current run if the cell is a root whose pages may be missing in the quorum of the request's level. */
-    void requireResolved(Key key, Cell cell, Consistency level) {
+    /** Returns whether the cell is a root whose pages may be missing in the quorum of a level. */
+    boolean isUnresolved(Cell cell, Consistency level) {
         Fallback fallback = Fallback.of(cell);
-        if (fallback != null && !fallback.quorumId().equals(store.quorum(level).id())) {
-            throw new RunResult.Restart(() -> resolve(key, level)).toException();
-        }
+        return fallback != null
+                && !fallback.quorumId().equals(store.quorum(level).id());
+    }
+
+    /** Like {@link #resolve(Key, Consistency)}, but fails at a deadline. The shared resolution continues. */
+    CompletableFuture<Void> resolveUntil(Key key, Consistency level, long deadlineNanos) {
+        CompletableFuture<Void> result = resolve(key, level).copy();
+        Loop loop = store.cluster().loopOf(key);
+        loop.execute(() -> {
+            Timers.Timer timer = loop.timers()
+                    .after(
+                            Duration.ofNanos(deadlineNanos - store.clock().monotonicNanos()),
+                            () -> result.completeExceptionally(
+                                    new PageException(Failure.Timeout.of(Failure.Timeout.Cause.PAGES))));
+            var unused = result.whenComplete((done, thrown) -> timer.cancel());
+        });
+        return result;
     }
 
     /**
