@@ -41,6 +41,12 @@ class RingChangePropertyTest {
         assertThat(moving.completed).isPositive();
     }
 
+    /** Both replicas reject a proposal after its coordinator has a new ring, and then both lose the partition. */
+    @Test
+    void rejectedProposalIsNotInDoubtAfterRingChange() {
+        plannedRingChangeFailsNoRequest(802347422);
+    }
+
     /** Guards against the properties above passing vacuously. */
     @Test
     void schedulesCoverReroutingParkingAndStaleRejections() {

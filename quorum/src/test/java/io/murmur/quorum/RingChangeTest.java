@@ -377,7 +377,7 @@ class RingChangeTest {
         ShardTestBench moving = new ShardTestBench(BEFORE).warmUp();
         moving.put("value", level);
         moving.acknowledge(SECOND);
-        moving.adopt(JOINT);
+        moving.adoptAndWait(JOINT);
 
         moving.promiseIfAsked(SECOND, THIRD, FOURTH);
         moving.acknowledge(THIRD);
@@ -547,7 +547,7 @@ class RingChangeTest {
     void requestSurvivesCompleteRingTransition(Consistency.Named level) {
         ShardTestBench moving = new ShardTestBench(BEFORE).warmUp();
         moving.put("value", level);
-        moving.adopt(JOINT);
+        moving.adoptAndWait(JOINT);
         moving.adopt(later(3, JOINT));
         moving.adopt(Layouts.atEpoch(4, AFTER));
         moving.sent.clear();

@@ -601,6 +601,12 @@ public class ShardTestBench {
         shard.ringChanged();
     }
 
+    /** Adopts a ring, and ends the brief wait for the replies to a proposal in flight. */
+    public void adoptAndWait(Ring next) {
+        adopt(next);
+        advance(Duration.ofMillis(200));
+    }
+
     /** Installs {@code next} under the next epoch without notifying the shard. */
     public void moveRing(Ring next) {
         ring = Layouts.atEpoch(ring.epoch() + 1, next);

@@ -75,7 +75,8 @@ import org.jspecify.annotations.Nullable;
  * <h2>Ring changes</h2>
  *
  * <p>A promise is valid only for one epoch of the partition. When the epoch changes, the proposer restarts with a new
- * ballot, and any proposal in flight is in doubt.
+ * ballot. It first waits briefly for the replies to a proposal in flight, because new replicas receive cells without
+ * their ancestry, and may be unable to determine its outcome.
  */
 final class CasProposer implements PendingOperation {
 
@@ -639,12 +640,15 @@ final class CasProposer implements PendingOperation {
 
     @Override
     public void ringChanged() {
-        if (state instanceof InRound current) {
-            if (context.plans().isOutdated(plan)) {
-                restart(Reason.RING_CHANGE);
-            } else {
-                advance(current);
-            }
+        if (!(state instanceof InRound current)) {
+            return;
+        }
+        if (!context.plans().isOutdated(plan)) {
+            advance(current);
+        } else if (current instanceof Accepting && current.round().mayStillDecide()) {
+            timer.shorten(deadlineNanos, () -> restart(Reason.RING_CHANGE));
+        } else {
+            restart(Reason.RING_CHANGE);
         }
     }
 

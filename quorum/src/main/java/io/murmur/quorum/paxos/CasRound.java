@@ -284,8 +284,12 @@ final class CasRound {
         return request instanceof PeerRequest.Accept
                 && preemptingVersion != null
                 && awaitsReplies()
-                && (replied & ~preempted) == 0
-                && !context.plans().isOutdated(plan);
+                && (replied & ~preempted) == 0;
+    }
+
+    /** Returns whether the outstanding replies can show that the proposal is accepted, or that it has no effect. */
+    boolean mayStillDecide() {
+        return awaitsReplies() && (!responses.cannotSucceed() || mayAllReject());
     }
 
     /** Returns whether any replica may have accepted the proposal or may still do so. */

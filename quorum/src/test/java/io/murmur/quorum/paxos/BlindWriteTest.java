@@ -238,7 +238,7 @@ class BlindWriteTest {
         bench.put("new", Consistency.QUORUM);
         Accept first = accept();
 
-        bench.adopt(Layouts.owning(3, Layouts.members(3), Layouts.nodes(2)));
+        bench.adoptAndWait(Layouts.owning(3, Layouts.members(3), Layouts.nodes(2)));
         bench.respond(SECOND, first.cell());
 
         assertThat(accept().links()).hasSize(2).endsWith(first.links().getFirst());

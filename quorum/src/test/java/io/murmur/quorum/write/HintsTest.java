@@ -252,7 +252,7 @@ class HintsTest {
         ShardTestBench wide =
                 new ShardTestBench(Layouts.owning(1, Layouts.members(4), Layouts.nodes(1, 2, 3))).warmUp();
         wide.put("value", level);
-        wide.adopt(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
+        wide.adoptAndWait(Layouts.owning(2, Layouts.members(4), Layouts.nodes(1, 2, 4)));
         wide.promiseIfAsked(SECOND);
         wide.acknowledge(SECOND);
 
