@@ -47,6 +47,12 @@ class RingChangePropertyTest {
         plannedRingChangeFailsNoRequest(802347422);
     }
 
+    /** The coordinator of an in-doubt proposal becomes the only replica, and receives that cell by streaming. */
+    @Test
+    void newReplicaKnowsAncestryOfItsOwnProposal() {
+        plannedRingChangeFailsNoRequest(802352629);
+    }
+
     /** Guards against the properties above passing vacuously. */
     @Test
     void schedulesCoverReroutingParkingAndStaleRejections() {

@@ -635,6 +635,9 @@ final class CasProposer implements PendingOperation {
         Proposal proposal = unresolvedProposal();
         if (proposal != null) {
             doubts.add(proposal.ancestry().getFirst(), plan.epoch(), proposal.operations());
+            if (plan.self() < 0 && context.plans().isOutdated(plan)) {
+                context.replica().recordLinks(key, proposal.ancestry());
+            }
         }
     }
 

@@ -206,8 +206,7 @@ public final class Replica {
             if (rejection instanceof Failure.StaleRing
                     && request instanceof PeerRequest.Accept accept
                     && checkProposal(accept) == null) {
-                // The cell may still be streamed to this node, without its link.
-                acceptor.link(accept.key(), accept.links(), null);
+                recordLinks(accept.key(), accept.links());
             }
             Failure reason = rejection != null
                     ? rejection
@@ -641,6 +640,11 @@ public final class Replica {
                 accept.cell(),
                 accept.isBlind() ? cache.durability() : Durability.FSYNC,
                 recentWrites.track(key, version, acceptance::written));
+    }
+
+    /** Records the ancestry of a cell that may later be streamed to this node, which does not transfer its links. */
+    public void recordLinks(Key key, List<PeerReply.ProposalRecord> links) {
+        acceptor.link(key, links, null);
     }
 
     /** Retries all parked requests after a ring change or the end of a pause. A request may be parked again. */
