@@ -428,11 +428,13 @@ class BackupTest {
     @Test
     void importRejectsCorruptDumpAndStopsAtInvalidKeyUnlessItIsSkipped() throws Exception {
         int members = 100_000;
-        // RDB version 9: a string, a set of empty members, a string, the EOF marker and checksum 0 (disabled).
-        byte[] dump = ByteBuffer.allocate(members + 36)
+        // RDB version 9: a string, a set of empty members, an empty list, set, hash and sorted set, a string, the EOF
+        // marker and checksum 0 (disabled).
+        byte[] dump = ByteBuffer.allocate(members + 52)
                 .put("REDIS0009\0\1a\1x\2\1s\200".getBytes(StandardCharsets.ISO_8859_1))
                 .putInt(members)
                 .put(new byte[members])
+                .put("\1\1l\0\2\1m\0\4\1h\0\5\1z\0".getBytes(StandardCharsets.ISO_8859_1))
                 .put("\0\1b\1y\377".getBytes(StandardCharsets.ISO_8859_1))
                 .array();
         Path file = folder.resolve("dump.rdb");

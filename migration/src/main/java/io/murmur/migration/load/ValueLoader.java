@@ -84,15 +84,19 @@ final class ValueLoader implements AutoCloseable {
         discardParts();
     }
 
-    /** Writes a value whose times are in cluster time. Returns false instead if all its elements have expired. */
+    /** Writes a value whose times are in cluster time. Returns false instead if it has no live elements. */
     private boolean store(String cache, byte[] key, RedisValue value, long expiresAtMillis)
             throws IOException, InterruptedException {
         CollectionMerger merger = parts;
         if (value instanceof RedisValue.Text text && text.bytes().length > Limits.VALUE_CEILING_BYTES) {
             writer.upload(cache, key, upload -> new ExpiringValue(addPages(text, upload), expiresAtMillis));
         } else if (merger != null) {
-            merger.add(RdbValueConverter.fromRedis(value, PAGED));
+            if (!value.isEmptyCollection()) {
+                merger.add(RdbValueConverter.fromRedis(value, PAGED));
+            }
             writer.upload(cache, key, upload -> ExpiringValue.of(merger.writeTo(upload), expiresAtMillis));
+        } else if (value.isEmptyCollection()) {
+            return false;
         } else {
             ExpiringValue stored =
                     ExpiringValue.of(RdbValueConverter.fromRedis(value, PAGED_IF_LARGE), expiresAtMillis);

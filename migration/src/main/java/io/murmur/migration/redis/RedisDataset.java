@@ -335,6 +335,9 @@ public final class RedisDataset implements Dataset {
             checkSupported(key.database());
             try {
                 RedisValue value = DumpPayload.readTrusted(payload);
+                if (value.isEmptyCollection()) {
+                    return RedisKeyState.absent(key);
+                }
                 return new RedisKeyState(
                         key,
                         value,

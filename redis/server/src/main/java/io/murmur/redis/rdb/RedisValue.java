@@ -14,6 +14,17 @@ import java.util.List;
 /** A Redis value as read from or written to RDB data. Arrays are not copied and must not be modified. */
 public sealed interface RedisValue {
 
+    /** Returns whether this is a list, set, sorted set or hash without elements. Servers skip these in an RDB file. */
+    default boolean isEmptyCollection() {
+        return switch (this) {
+            case Elements list -> list.elements().isEmpty();
+            case Members set -> set.members().isEmpty();
+            case SortedMembers set -> set.members().isEmpty();
+            case Fields hash -> hash.fields().isEmpty();
+            default -> false;
+        };
+    }
+
     /** A string. */
     record Text(byte[] bytes) implements RedisValue {}
 
