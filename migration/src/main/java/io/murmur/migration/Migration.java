@@ -217,7 +217,9 @@ public final class Migration {
             MigrationSide replica = settings.isReverse() ? redis : murmur;
             if (!isCutOver) {
                 announceWait(loop, out);
-                return new Verifier(origin, replica, loop, out).verify(request.equals(REPAIR)) ? 0 : 1;
+                Verifier verifier = new Verifier(origin, replica, loop, out);
+                loop.listen(verifier::changed);
+                return verifier.verify(request.equals(REPAIR)) ? 0 : 1;
             }
             CutOverRequest wanted = CutOverRequest.parse(words.subList(1, words.size()));
             if (wanted.isReverse() != settings.isReverse()) {
@@ -246,6 +248,8 @@ public final class Migration {
             out.accept(failed + Objects.requireNonNullElse(e.getMessage(), e.toString()));
         } catch (InterruptedException e) {
             out.accept(failed + "it was interrupted");
+        } finally {
+            loop.stopListening();
         }
         return 1;
     }

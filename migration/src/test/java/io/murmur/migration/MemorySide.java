@@ -24,6 +24,7 @@ final class MemorySide implements Dataset, Metadata {
     private final Map<DatabaseKey, RedisKeyState> states = new ConcurrentHashMap<>();
     private final Map<String, String> libraries = new ConcurrentHashMap<>();
     private final List<DatabaseKey> reads = new CopyOnWriteArrayList<>();
+    private volatile Runnable beforeScan = () -> {};
     private volatile Runnable afterScan = () -> {};
     private volatile KeyFilter filter = KeyFilter.ALL;
     private volatile long clockOffsetMillis;
@@ -64,6 +65,10 @@ final class MemorySide implements Dataset, Metadata {
         return reads;
     }
 
+    void beforeScan(Runnable action) {
+        beforeScan = action;
+    }
+
     void afterScan(Runnable action) {
         afterScan = action;
     }
@@ -74,6 +79,7 @@ final class MemorySide implements Dataset, Metadata {
 
     @Override
     public void scan(KeyHandler handler) throws IOException, InterruptedException {
+        beforeScan.run();
         List<DatabaseKey> keys =
                 states.keySet().stream().filter(filter::includes).toList();
         if (!keys.isEmpty()) {

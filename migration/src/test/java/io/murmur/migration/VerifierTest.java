@@ -65,6 +65,16 @@ class VerifierTest {
     }
 
     @Test
+    void lagHidesNoDifference() throws Exception {
+        follower.onChange(verifier::changed);
+        follower.write(string("counter", "1"), string("counter", "2"));
+        origin.beforeScan(() -> follower.write(string("counter", "2"), string("counter", "3")));
+
+        assertThat(verifier.verify(false)).isFalse();
+        assertThat(lines).containsOnlyOnce("differs: 'counter': the value differs at byte 0");
+    }
+
+    @Test
     void retriesOmittedKeysAndReportsThoseThatRemain() throws Exception {
         origin.put(string("busy", "1"));
         origin.put(string("hot", "1"));

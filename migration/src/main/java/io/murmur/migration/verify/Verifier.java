@@ -16,18 +16,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
  * Compares the origin and the replica of a migration while the follower keeps running, and prints the differences.
  *
  * <p>Keys are first read from both sides directly. A mismatch may only be lag, so those keys are compared again through
- * {@link Follower#inspect}. Memory use does not depend on the number of keys. Not thread-safe.
+ * {@link Follower#inspect}. Lag can also cancel a difference, for example in a counter, so a match is final only if the
+ * key does not change until the next drain. Memory use does not depend on the number of keys. Not thread-safe, except
+ * for {@link #changed}.
  */
 public final class Verifier {
     /** Limits the values in memory even if Redis does not reveal their sizes. */
     private static final int BATCH_KEYS = 250;
 
+    private static final int MAX_UNCONFIRMED_KEYS = 100_000;
     private static final int MAX_INSPECTIONS = 3;
     private static final int MAX_PRINTED_KEYS = 1_000;
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
@@ -39,6 +43,9 @@ public final class Verifier {
 
     /** The keys that mismatched, and wait for an exact comparison. */
     private final Set<DatabaseKey> suspects = new LinkedHashSet<>();
+
+    /** The keys whose match is not final yet, and whether each has changed since its comparison started. */
+    private final Map<DatabaseKey, Boolean> unconfirmed = new ConcurrentHashMap<>();
 
     private boolean repairs;
     private long clockOffsetMillis;
@@ -59,6 +66,11 @@ public final class Verifier {
         this.out = out;
     }
 
+    /** Records that the follower has changed a key. {@link #verify} needs a call for each change while it runs. */
+    public void changed(DatabaseKey key) {
+        unconfirmed.replace(key, true);
+    }
+
     /**
      * Compares everything, and prints a summary. Returns true if all keys were compared and were equal.
      *
@@ -67,7 +79,7 @@ public final class Verifier {
     public boolean verify(boolean repair) throws IOException, InterruptedException {
         repairs = repair;
         follower.run(Follower::drain);
-        compareAll(key -> {
+        compareAll(true, key -> {
             if (++notCompared <= MAX_PRINTED_KEYS) {
                 out.accept("not compared: " + key + " keeps changing");
             }
@@ -93,25 +105,46 @@ public final class Verifier {
     }
 
     /**
-     * Compares all keys of both sides, and the function libraries.
+     * Compares all keys of both sides, and the function libraries. The caller must later compare the keys that change
+     * from now on.
      *
      * @param onChanging receives the keys that could not be compared, because they keep changing
      */
     public void compareAll(Consumer<DatabaseKey> onChanging) throws IOException, InterruptedException {
+        compareAll(false, onChanging);
+    }
+
+    private void compareAll(boolean confirmsMatches, Consumer<DatabaseKey> onChanging)
+            throws IOException, InterruptedException {
         clockOffsetMillis = Math.max(
                 origin.metadata().clockOffsetMillis(), replica.metadata().clockOffsetMillis());
         printedNanos = System.nanoTime();
         origin.dataset().scan(scanned -> {
             keys += scanned.size();
+            if (confirmsMatches) {
+                scanned.forEach(key -> unconfirmed.put(key, false));
+            }
             suspect(compareValues(scanned).keySet(), onChanging);
+            if (unconfirmed.size() >= MAX_UNCONFIRMED_KEYS) {
+                confirmMatches(onChanging);
+            }
             printProgress("verifying: " + keys + " keys so far");
         });
+        if (confirmsMatches) {
+            confirmMatches(onChanging);
+        }
         replica.dataset().scan(scanned -> {
             suspect(origin.metadata().missing(scanned), onChanging);
             printProgress("verifying: looking for keys that exist only in " + replica.name());
         });
         inspectSuspects(onChanging);
         compareLibraries();
+    }
+
+    private void confirmMatches(Consumer<DatabaseKey> onChanging) throws IOException, InterruptedException {
+        follower.run(Follower::drain);
+        unconfirmed.values().removeIf(hasChanged -> !hasChanged);
+        suspect(List.copyOf(unconfirmed.keySet()), onChanging);
     }
 
     private void printProgress(String line) throws InterruptedException {
@@ -127,6 +160,7 @@ public final class Verifier {
     private void suspect(Collection<DatabaseKey> mismatched, Consumer<DatabaseKey> onChanging)
             throws IOException, InterruptedException {
         for (DatabaseKey key : mismatched) {
+            unconfirmed.remove(key);
             if (suspects.add(key) && suspects.size() == BATCH_KEYS) {
                 inspectSuspects(onChanging);
             }
