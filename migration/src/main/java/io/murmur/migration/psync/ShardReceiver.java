@@ -2,7 +2,9 @@ package io.murmur.migration.psync;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.murmur.migration.data.MigrationException;
+import io.murmur.migration.data.SavedLag;
 import io.murmur.migration.data.StateFiles;
+import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.migration.redis.RedisSource.Shard;
 import java.io.IOException;
@@ -44,8 +46,8 @@ final class ShardReceiver implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "migration-receiver");
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** When the bytes from some offsets on arrived, by {@link System#nanoTime}. */
-    private final NavigableMap<Long, Long> arrivals = new ConcurrentSkipListMap<>();
+    /** When the master wrote the bytes from some offsets on, at the earliest, by {@link System#nanoTime}. */
+    private final NavigableMap<Long, Long> writeTimes = new ConcurrentSkipListMap<>();
 
     private volatile Shard shard;
     private volatile @Nullable ReplicationLink link;
@@ -55,13 +57,20 @@ final class ShardReceiver implements AutoCloseable {
     private volatile boolean hasLostHistory;
     private volatile long snapshotBytes;
     private volatile long appliedOffset;
-    private volatile long connectedNanos = System.nanoTime();
+
+    /** Whether the link is up, and the commands that the master ran while it was down have arrived. */
+    private volatile boolean isCurrent;
+
+    /** When {@link #isCurrent} was last true. */
+    private volatile long currentNanos;
 
     /** Creates a receiver that continues the log in a folder, or asks for a snapshot if there is none. */
     ShardReceiver(RedisSource source, Shard shard, Path folder) throws IOException {
         this.source = source;
         this.shard = shard;
         this.folder = Files.createDirectories(folder);
+        currentNanos = System.nanoTime() - SavedLag.read(folder).toNanos();
+        writeTimes.put(0L, currentNanos);
         if (Files.exists(idFile())) {
             replicationId = Files.readString(idFile());
             log = new StreamLog(folder, 0, SEGMENT_BYTES);
@@ -138,9 +147,9 @@ final class ShardReceiver implements AutoCloseable {
     /** Sets the offset up to which the commands are applied. */
     void setAppliedOffset(long offset) {
         appliedOffset = offset;
-        Long arrival = arrivals.floorKey(offset);
-        if (arrival != null) {
-            arrivals.headMap(arrival).clear();
+        Long covering = writeTimes.floorKey(offset);
+        if (covering != null) {
+            writeTimes.headMap(covering).clear();
         }
     }
 
@@ -150,14 +159,17 @@ final class ShardReceiver implements AutoCloseable {
         return current == null ? 0 : Math.max(0, current.end() - Math.max(appliedOffset, current.start()));
     }
 
-    /** Returns how long ago the first byte that is not applied arrived, or the link was last up. */
+    /**
+     * Returns the age of the first command that is not applied. The stream has no timestamps, so a command that was run
+     * during an interruption counts from the start of the interruption.
+     */
     Duration lag() {
-        Map.Entry<Long, Long> covering = arrivals.floorEntry(appliedOffset);
-        Map.Entry<Long, Long> first = covering == null ? arrivals.firstEntry() : covering;
+        Map.Entry<Long, Long> covering = writeTimes.floorEntry(appliedOffset);
+        Map.Entry<Long, Long> first = covering == null ? writeTimes.firstEntry() : covering;
         if (lagBytes() > 0 && first != null) {
             return since(first.getValue());
         }
-        return failure == null ? Duration.ZERO : since(connectedNanos);
+        return isCurrent ? Duration.ZERO : since(currentNanos);
     }
 
     private static Duration since(long nanos) {
@@ -179,6 +191,7 @@ final class ShardReceiver implements AutoCloseable {
                     }
                 }
             } catch (IOException | RuntimeException e) {
+                isCurrent = false;
                 failure = e instanceof IOException known ? known : new IOException("replication failed: " + e, e);
                 if (Uninterruptibles.awaitUninterruptibly(closed, log == null ? SNAPSHOT_RETRY_DELAY : RETRY_DELAY)) {
                     return;
@@ -216,11 +229,16 @@ final class ShardReceiver implements AutoCloseable {
     }
 
     private void receiveCommands(ReplicationLink from, StreamLog into) throws IOException {
+        long backlogEnd = masterOffset();
+        writeTimes.put(into.end(), currentNanos);
         byte[] buffer = new byte[1 << 16];
         long receivedNanos = System.nanoTime();
         long acknowledgedNanos = receivedNanos - ACK_INTERVAL.toNanos();
         while (since(receivedNanos).compareTo(SILENCE_TIMEOUT) < 0) {
-            connectedNanos = System.nanoTime();
+            isCurrent = into.end() >= backlogEnd;
+            if (isCurrent) {
+                currentNanos = System.nanoTime();
+            }
             if (since(acknowledgedNanos).compareTo(ACK_INTERVAL) >= 0) {
                 // FAILOVER would promote the first replica that has acknowledged everything.
                 from.acknowledge(Math.max(0, appliedOffset - 1));
@@ -229,14 +247,21 @@ final class ShardReceiver implements AutoCloseable {
             int count = from.read(buffer);
             if (count > 0) {
                 receivedNanos = System.nanoTime();
-                Map.Entry<Long, Long> last = arrivals.lastEntry();
-                if (last == null || receivedNanos - last.getValue() >= ACK_INTERVAL.toNanos()) {
-                    arrivals.put(into.end(), receivedNanos);
+                Map.Entry<Long, Long> last = writeTimes.lastEntry();
+                if (isCurrent && receivedNanos - last.getValue() >= ACK_INTERVAL.toNanos()) {
+                    writeTimes.put(into.end(), receivedNanos);
                 }
                 into.append(ByteBuffer.wrap(buffer, 0, count));
             }
         }
         throw new IOException(shard.master() + " has sent nothing for " + SILENCE_TIMEOUT.toSeconds() + " s");
+    }
+
+    private long masterOffset() throws IOException {
+        try (RedisConnection master = source.connect(shard.master())) {
+            Map<String, String> info = RedisConnection.fields(master.call("INFO", "replication"));
+            return Long.parseLong(info.getOrDefault("master_repl_offset", "0"));
+        }
     }
 
     private void disconnect() {

@@ -3,6 +3,7 @@ package io.murmur.migration.psync;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.data.SavedLag;
 import io.murmur.migration.data.StateFiles;
 import io.murmur.migration.psync.TransactionReader.Position;
 import io.murmur.migration.redis.RedisSource;
@@ -176,6 +177,7 @@ final class SyncState implements AutoCloseable {
         for (ShardStream stream : started) {
             Files.deleteIfExists(stream.receiver().snapshotFile());
             stream.deleteApplied();
+            SavedLag.write(folder.resolve(stream.id()), stream.receiver().lag());
         }
     }
 

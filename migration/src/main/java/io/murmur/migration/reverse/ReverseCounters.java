@@ -10,7 +10,11 @@ final class ReverseCounters {
     private long copiedKeys;
     private long copiedBytes;
     private long changes;
-    private long caughtUpToMillis = System.currentTimeMillis();
+    private long caughtUpToMillis;
+
+    ReverseCounters(Duration initialLag) {
+        caughtUpToMillis = System.currentTimeMillis() - initialLag.toMillis();
+    }
 
     /** Counts a full copy, unless one is already running. */
     synchronized void startCopy() {

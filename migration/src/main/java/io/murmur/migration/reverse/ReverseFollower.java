@@ -14,6 +14,7 @@ import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
 import io.murmur.migration.data.RedisKeyState;
+import io.murmur.migration.data.SavedLag;
 import io.murmur.migration.data.SizedBatches;
 import io.murmur.migration.data.StateFiles;
 import io.murmur.migration.redis.RedisConnection;
@@ -83,7 +84,7 @@ public final class ReverseFollower implements Follower {
     private final RedisDataset redis;
     private final RedisMasters masters;
     private final RedisUpdater updater;
-    private final ReverseCounters counters = new ReverseCounters();
+    private final ReverseCounters counters;
 
     /** The feeds of the databases that exist. */
     private final Map<Integer, DatabaseFeed> feeds = new TreeMap<>();
@@ -128,6 +129,7 @@ public final class ReverseFollower implements Follower {
         this.filter = filter;
         this.folder = folder;
         this.overwrites = overwrites;
+        this.counters = new ReverseCounters(SavedLag.read(folder));
         this.murmur = new MurmurDataset(target, filter, folder);
         this.redis = new RedisDataset(source, filter);
         this.masters = new RedisMasters(source);
@@ -148,6 +150,7 @@ public final class ReverseFollower implements Follower {
             Map<Integer, ChangePosition> positions = new HashMap<>();
             ALL_DATABASES.forEach(database -> positions.put(database, now));
             new ReverseCheckpoint(masters.refresh(), positions).write(folder);
+            SavedLag.write(folder, Duration.ZERO);
         }
         if (isPaused) {
             StateFiles.replaceDurably(folder.resolve(PAUSED), "");
@@ -306,6 +309,7 @@ public final class ReverseFollower implements Follower {
         Map<Integer, ChangePosition> positions = new HashMap<>(idlePositions);
         feeds.forEach((database, feed) -> positions.put(database, feed.position()));
         new ReverseCheckpoint(current, positions).write(folder);
+        SavedLag.write(folder, progress().lag());
         nextCheckpointNanos = System.nanoTime() + CHECKPOINT_INTERVAL.toNanos();
     }
 

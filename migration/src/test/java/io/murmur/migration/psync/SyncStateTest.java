@@ -10,6 +10,7 @@ import com.google.common.primitives.Bytes;
 import io.murmur.fixtures.Await;
 import io.murmur.migration.data.DatabaseKey;
 import io.murmur.migration.data.KeyFilter;
+import io.murmur.migration.data.SavedLag;
 import io.murmur.migration.psync.TransactionReader.Position;
 import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
@@ -100,6 +101,30 @@ class SyncStateTest {
         assertThat(stream.receiver().lag())
                 .isPositive()
                 .isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - beforeCommand));
+    }
+
+    @Test
+    void lagIncludesAnInterruptionUntilItsCommandsAreApplied() throws IOException {
+        saveAndStop();
+        Duration interruption = Duration.ofHours(1);
+        SavedLag.write(folder.resolve(stream.id()), interruption);
+        long backlogEnd = END + 2L * COMMAND.length();
+        master.on("INFO", bulk("role:master\nmaster_repl_offset:" + backlogEnd));
+        master.on("PSYNC first " + (END + 1), "+CONTINUE first\r\n" + COMMAND);
+
+        try (SyncState reopened = Objects.requireNonNull(reopen())) {
+            ShardStream resumed = reopened.streams().getFirst();
+            awaitUnapplied(resumed, 2);
+            for (long applied = START; applied < backlogEnd; applied += COMMAND.length()) {
+                resumed.setPosition(new Position(applied, 0));
+                assertThat(resumed.receiver().lag()).isGreaterThanOrEqualTo(interruption);
+            }
+            master.on("REPLCONF ACK", COMMAND, "");
+            resumed.setPosition(new Position(backlogEnd, 0));
+            Await.until("it has caught up", () -> resumed.receiver().lag().isZero());
+            reopened.save();
+            assertThat(SavedLag.read(folder.resolve(stream.id()))).isLessThan(interruption);
+        }
     }
 
     @Test
