@@ -10,8 +10,10 @@ import io.murmur.client.MurmurException;
 import io.murmur.client.ReadResult;
 import io.murmur.client.RequestOptions;
 import io.murmur.client.internal.cache.InternalCache;
+import io.murmur.client.internal.cache.KeyOperations;
 import io.murmur.client.internal.connection.Futures;
 import io.murmur.client.internal.connection.Router;
+import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MemoryPages;
 import io.murmur.datatypes.tree.Page;
@@ -35,10 +37,12 @@ import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
+import io.murmur.protocol.ClientReply;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +112,7 @@ public final class MurmurDataset implements Dataset {
         return target.client().cache(target.cache(database), Codec.bytes(), BulkEntryWriter.RAW);
     }
 
-    /** The client's API has neither the cluster's clock nor a multi-key read that returns expiry times. */
+    /** The client's API lacks the cluster's clock, listing by slot, and a multi-key read with expiry times. */
     private InternalCache<byte[], TypedValue> internalCache(int database) {
         return (InternalCache<byte[], TypedValue>) cache(database).async();
     }
@@ -140,6 +144,30 @@ public final class MurmurDataset implements Dataset {
         } catch (MurmurException e) {
             throw failed(e);
         }
+    }
+
+    /** Returns the keys of some slots in all included databases, also skipped keys. */
+    public List<DatabaseKey> keysInSlots(BitSet slots) throws IOException, InterruptedException {
+        List<DatabaseKey> keys = new ArrayList<>();
+        try {
+            for (int database : databases()) {
+                InternalCache<byte[], TypedValue> cache = internalCache(database);
+                KeyOperations<byte[], TypedValue> operations = new KeyOperations<>(cache.requests(), cache.codec());
+                Key after = null;
+                for (int slot = slots.nextSetBit(0); slot >= 0; ) {
+                    ClientReply.Keys page =
+                            Futures.awaitInterruptibly(operations.keys(slot, after, DefaultRequestOptions.of(QUORUM)));
+                    page.live().stream()
+                            .filter(key -> slots.get(key.slot()))
+                            .forEach(key -> keys.add(new DatabaseKey(database, key.bytes())));
+                    slot = page.nextSlot() == ClientReply.Keys.NO_SLOT ? -1 : slots.nextSetBit(page.nextSlot());
+                    after = slot == page.nextSlot() ? page.after() : null;
+                }
+            }
+        } catch (MurmurException e) {
+            throw failed(e);
+        }
+        return keys;
     }
 
     @Override

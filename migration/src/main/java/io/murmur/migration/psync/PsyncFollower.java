@@ -186,7 +186,7 @@ public final class PsyncFollower implements Follower {
                 state,
                 new SnapshotLoader(state, target, filter),
                 applier,
-                new SlotHandover(state, source, session, replica, applier));
+                new SlotHandover(state, source, replica, applier));
         run = started;
         return started;
     }

@@ -3,7 +3,6 @@ package io.murmur.migration.psync;
 import static io.murmur.migration.redis.RedisConnection.command;
 import static io.murmur.migration.redis.RedisConnection.fields;
 import static io.murmur.migration.redis.RedisConnection.list;
-import static io.murmur.migration.redis.RedisConnection.text;
 
 import io.murmur.migration.cluster.MurmurDataset;
 import io.murmur.migration.data.DatabaseKey;
@@ -13,10 +12,7 @@ import io.murmur.migration.redis.RedisSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,15 +27,12 @@ final class SlotHandover {
 
     private final SyncState state;
     private final RedisSource source;
-    private final TargetSession target;
     private final MurmurDataset replica;
     private final StreamApplier applier;
 
-    SlotHandover(
-            SyncState state, RedisSource source, TargetSession target, MurmurDataset replica, StreamApplier applier) {
+    SlotHandover(SyncState state, RedisSource source, MurmurDataset replica, StreamApplier applier) {
         this.state = state;
         this.source = source;
-        this.target = target;
         this.replica = replica;
         this.applier = applier;
     }
@@ -58,11 +51,7 @@ final class SlotHandover {
 
     private void handOver(ShardStream stream, List<Integer> slots) throws IOException, InterruptedException {
         List<DatabaseKey> keys = advanceAndListSource(stream, slots);
-        for (int database : replica.databases()) {
-            if (!isEmpty(database)) {
-                keys.addAll(listTarget(database, slots));
-            }
-        }
+        keys.addAll(replica.keysInSlots(slots.stream().collect(BitSet::new, BitSet::set, BitSet::or)));
         state.staleKeys().addAll(keys);
         for (ShardStream other : state.streams()) {
             slots.forEach(slot -> other.slots().set(slot, other.equals(stream)));
@@ -112,32 +101,5 @@ final class SlotHandover {
                 .filter(name -> name.matches("db\\d+"))
                 .map(name -> Integer.valueOf(name.substring(2)))
                 .toList();
-    }
-
-    private boolean isEmpty(int database) throws IOException {
-        List<@Nullable Object> replies = target.pipeline(List.of(command("SELECT", database), command("RANDOMKEY")));
-        target.succeeded(replies.getFirst());
-        return target.succeeded(replies.getLast()) == null;
-    }
-
-    private List<DatabaseKey> listTarget(int database, List<Integer> slots) throws IOException {
-        List<DatabaseKey> keys = new ArrayList<>();
-        Map<Integer, String> cursors = new TreeMap<>();
-        slots.forEach(slot -> cursors.put(slot, "0"));
-        while (!cursors.isEmpty()) {
-            List<byte[][]> commands = new ArrayList<>();
-            commands.add(command("SELECT", database));
-            cursors.forEach(
-                    (slot, cursor) -> commands.add(command("CLUSTERSCAN", cursor, "SLOT", slot, "COUNT", 1000)));
-            Iterator<@Nullable Object> replies = target.pipeline(commands).iterator();
-            target.succeeded(replies.next());
-            for (Map.Entry<Integer, String> cursor : cursors.entrySet()) {
-                List<?> page = list(target.succeeded(replies.next()));
-                cursor.setValue(text(page.get(0)));
-                list(page.get(1)).forEach(name -> keys.add(new DatabaseKey(database, (byte[]) name)));
-            }
-            cursors.values().removeIf("0"::equals);
-        }
-        return keys;
     }
 }

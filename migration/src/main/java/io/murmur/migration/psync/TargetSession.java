@@ -54,7 +54,7 @@ final class TargetSession implements AutoCloseable {
     }
 
     /** Sends commands together, and returns their replies. They start in database 0. */
-    List<@Nullable Object> pipeline(List<byte[][]> commands) throws IOException {
+    private List<@Nullable Object> pipeline(List<byte[][]> commands) throws IOException {
         if (connection == null || !connection.isOpen()) {
             connection = target.connect();
         }
@@ -70,8 +70,7 @@ final class TargetSession implements AutoCloseable {
     }
 
     /** Throws an error reply, and then uses another node, because this one may be cut off. */
-    @Nullable
-    Object succeeded(@Nullable Object reply) throws IOException {
+    private @Nullable Object succeeded(@Nullable Object reply) throws IOException {
         if (reply instanceof ErrorReplyException error) {
             close();
             throw error.hasCode("NOPERM")
