@@ -125,11 +125,15 @@ class MigrationGuideTest {
         redis(setup.next());
         redis("COPY greeting greeting DB 16");
         redis("SWAPDB 1 2");
+        redis("CONFIG SET maxmemory 100000000 maxmemory-policy allkeys-lru notify-keyspace-events Ex timeout 900");
+        redis("ACL SETUSER shop on >secret");
+        redis("SCRIPT LOAD return");
 
         assertThat(new Run(commands.next()).exits(1))
                 .contains("1 list, 2 string", "warning Murmur does not support SWAPDB", "ok      PSYNC is permitted")
                 .contains("warning CLIENT PAUSE is not permitted", "add --skip-database 16")
                 .contains("blocker cache 'default' has", "check failed: 2 blockers")
+                .contains("users [default, migrator, shop]", "'timeout 900' is not copied", "has loaded scripts")
                 .doesNotContain("unknown");
         assertThat(folder.resolve("state")).doesNotExist();
 
@@ -147,6 +151,8 @@ class MigrationGuideTest {
         assertThat(new Run(cutOver + " --reverse").exits(1)).contains("omit --reverse");
         assertThat(new Run(cutOver).exits(0)).contains("clients may switch now");
         assertThat(forward.exits(0)).contains("migration finished").doesNotContain(RedisDeployment.PASSWORD);
+        assertThat(RedisConnection.pairs(murmur.call("CONFIG", "GET", "maxmemory*", "notify-*")))
+                .containsValues("100000000", "allkeys-lru", "xE");
         assertThat(murmur.call("INCR", "visits")).isEqualTo(2L);
         assertThat(new Run(migrate).exits(1)).contains("has been cut over");
 

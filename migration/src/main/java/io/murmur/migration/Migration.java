@@ -5,6 +5,7 @@ import io.murmur.migration.StateFolder.Stage;
 import io.murmur.migration.StateFolder.Start;
 import io.murmur.migration.StateFolder.Subfolder;
 import io.murmur.migration.check.MigrationCheck;
+import io.murmur.migration.check.SourceSettings;
 import io.murmur.migration.check.TargetCluster;
 import io.murmur.migration.cluster.MurmurDataset;
 import io.murmur.migration.cluster.MurmurTarget;
@@ -236,13 +237,19 @@ public final class Migration {
                     state.create(Subfolder.TEMP),
                     System::nanoTime,
                     out);
+            if (settings.isReverse()) {
+                awaitStoppedWriters(cutOver, wanted, origin, replica, out);
+                return 0;
+            }
+            SourceSettings sourceSettings = new SourceSettings(source, target, cluster, out);
+            sourceSettings.print();
+            sourceSettings.copyEvents();
             if (wanted.pauses()) {
                 pauseSource(cutOver, wanted.maxPause(), wanted.keepPaused(), out);
             } else {
-                cutOver.withoutPause(wanted.maxPause());
-                out.accept("clients may switch now, if you have stopped all applications that write to " + origin.name()
-                        + ". It is not paused, and later writes to it will not reach " + replica.name());
+                awaitStoppedWriters(cutOver, wanted, origin, replica, out);
             }
+            sourceSettings.copyLimit();
             return 0;
         } catch (IOException | RuntimeException e) {
             out.accept(failed + Objects.requireNonNullElse(e.getMessage(), e.toString()));
@@ -268,6 +275,14 @@ public final class Migration {
         sendsExpiries = !request.pauses();
         ReverseFollower.savePosition(target, source, state.create(Subfolder.REVERSE), request.pauses());
         state.record(Stage.CUT_OVER);
+    }
+
+    private static void awaitStoppedWriters(
+            CutOver cutOver, CutOverRequest request, MigrationSide origin, MigrationSide replica, Consumer<String> out)
+            throws IOException, InterruptedException {
+        cutOver.withoutPause(request.maxPause());
+        out.accept("clients may switch now, if you have stopped all applications that write to " + origin.name()
+                + ". It is not paused, and later writes to it will not reach " + replica.name());
     }
 
     private void pauseSource(CutOver cutOver, Duration maxPause, Duration keepPaused, Consumer<String> out)

@@ -20,7 +20,7 @@ final class CapacityCheck {
 
     /** Checks a node that will store its share of the given number of replicas. */
     static void checkNode(TargetCluster.NodeResources node, int replicas, long keys, long bytes, CheckReport report) {
-        double fraction = Math.min(1, node.share() * replicas);
+        double fraction = node.fractionOfKeys(replicas);
         long data = (long) (fraction * (bytes + keys * BYTES_PER_ENTRY));
         long disk = DISK_BYTES_PER_DATA_BYTE * data + COMMIT_LOG_BYTES;
         long free = node.freeDiskBytes();

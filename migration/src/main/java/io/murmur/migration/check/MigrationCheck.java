@@ -64,6 +64,7 @@ public final class MigrationCheck {
                         new SourceServer(connection, RedisConnection.fields(connection.call("INFO", "everything"))));
             }
             checkSource(servers, murmur, scans);
+            new SourceSettings(source, target, cluster, report).print();
             Map<String, CacheDescription> caches = new HashMap<>();
             target.client().listCaches().forEach(cache -> caches.put(cache.name(), cache));
             KeySurvey survey = survey(servers, caches.keySet());

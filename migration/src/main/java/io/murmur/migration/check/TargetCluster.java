@@ -16,5 +16,10 @@ public record TargetCluster(String id, boolean routesByPrefix, List<NodeResource
      * @param freeDiskBytes negative if unknown
      * @param heapBytes the maximum heap size; negative if unknown
      */
-    public record NodeResources(String name, double share, long freeDiskBytes, long heapBytes) {}
+    public record NodeResources(String name, double share, long freeDiskBytes, long heapBytes) {
+        /** Returns the fraction of a cache's keys that this member stores. */
+        double fractionOfKeys(int replicas) {
+            return Math.min(1, share * replicas);
+        }
+    }
 }

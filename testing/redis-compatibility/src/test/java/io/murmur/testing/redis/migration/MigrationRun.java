@@ -63,6 +63,7 @@ final class MigrationRun implements AutoCloseable {
         try (RespClient murmur = murmur()) {
             murmur.call("FLUSHALL");
             murmur.call("FUNCTION", "FLUSH");
+            murmur.call("CONFIG", "SET", "notify-keyspace-events", "");
         }
     }
 

@@ -9,7 +9,6 @@ import io.murmur.fixtures.Await;
 import io.murmur.testing.redis.Endpoint;
 import io.murmur.testing.redis.JobDriver;
 import io.murmur.testing.redis.JobLibrary;
-import io.murmur.testing.redis.PortRelay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -31,8 +30,7 @@ import org.springframework.session.SessionRepository;
 import org.springframework.session.data.redis.RedisIndexedSessionRepository;
 
 /**
- * Migrates BullMQ, Sidekiq and Spring Session while they work. They connect through a relay, which stands for a proxy
- * or a DNS name, and are not restarted: at the cut-over the relay drops their connections and points to Murmur.
+ * Migrates BullMQ, Sidekiq and Spring Session while they work. They connect through HAProxy, and are not restarted.
  */
 final class MovingApplications {
 
@@ -42,15 +40,14 @@ final class MovingApplications {
 
     static void run(MigrationRun run) throws IOException {
         try (Closer closer = Closer.create()) {
-            PortRelay relay = new PortRelay("127.0.0.1", run.source().master());
-            closer.register(relay::close);
+            GuideProxy proxy = closer.register(new GuideProxy(run));
             List<JobQueue> queues = new ArrayList<>();
             for (JobLibrary library : List.of(JobLibrary.BULLMQ, JobLibrary.SIDEKIQ)) {
                 JobDriver driver = new JobDriver(library, 3, Duration.ofMinutes(5));
                 closer.register(driver::close);
-                queues.add(new JobQueue(driver, relay.port()));
+                queues.add(new JobQueue(driver, proxy.port()));
             }
-            LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", relay.port());
+            LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", proxy.port());
             factory.afterPropertiesSet();
             closer.register(factory::destroy);
             Sessions sessions = new Sessions(factory);
@@ -78,7 +75,7 @@ final class MovingApplications {
                 queue.assertJobsAreRunning();
             }
             run.cutOver();
-            relay.redirect(run.target().redisPort());
+            proxy.switchToMurmur();
             run.migration().awaitExit(0);
             run.source().close();
             awaitRequests(traffic, requests);
