@@ -56,6 +56,11 @@ public final class RdbLoader {
          */
         default void read(long database, byte[] key, RedisValue valueOrPart, long expiresAtMillis) {}
 
+        /** See {@link RdbFile.Handler#acceptsIncompleteSlots}. */
+        default boolean acceptsIncompleteSlots() {
+            return false;
+        }
+
         /** Receives the source code of a function library, which the loader does not store. */
         void library(byte[] code) throws IOException;
 
@@ -110,6 +115,11 @@ public final class RdbLoader {
         try (ValueLoader values = new ValueLoader(writer, tempFolder, false)) {
             open(rdb).forEach(new RdbFile.Handler() {
                 private String cache = "";
+
+                @Override
+                public boolean acceptsIncompleteSlots() {
+                    return listener.acceptsIncompleteSlots();
+                }
 
                 @Override
                 public boolean includes(RdbFile.Entry entry) throws IOException {

@@ -9,6 +9,7 @@ import io.murmur.migration.data.KeyFilter;
 import io.murmur.migration.data.MigrationException;
 import io.murmur.migration.data.Progress;
 import io.murmur.migration.data.RedisKeyState;
+import io.murmur.migration.redis.ErrorReplyException;
 import io.murmur.migration.redis.FunctionLibraries;
 import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisDataset;
@@ -226,13 +227,34 @@ public final class PsyncFollower implements Follower {
                 if (!source.isCluster() || !state.isLoaded()) {
                     return false;
                 }
-                if (!stream.slots().isEmpty()) {
-                    fullCopies.incrementAndGet();
-                }
-                state.removeStream(stream);
+                discardStream(state, stream);
             }
         }
         return true;
+    }
+
+    /** Removes a stream of a Cluster. Its shard gets a new one, and its keys are copied again. */
+    private void discardStream(SyncState state, ShardStream stream) throws IOException {
+        if (!stream.slots().isEmpty()) {
+            fullCopies.incrementAndGet();
+        }
+        state.removeStream(stream);
+    }
+
+    /**
+     * Returns whether a master has several databases, so that a slot import makes its stream unreliable. Valkey 9.1
+     * interleaves imported commands with its own and omits the {@code SELECT} between them, until the next snapshot.
+     */
+    private boolean hasSeveralDatabases(ShardStream stream) throws IOException {
+        try (RedisConnection master = source.connect(stream.master())) {
+            master.call("SELECT", 1);
+            return true;
+        } catch (ErrorReplyException e) {
+            if (e.isMissingDatabase()) {
+                return false;
+            }
+            throw e.explain(stream.master());
+        }
     }
 
     private void copyFunctions(ShardStream stream) throws IOException {
@@ -309,7 +331,11 @@ public final class PsyncFollower implements Follower {
             }
             Object info;
             try (RedisConnection master = source.connect(stream.master())) {
-                info = master.call("INFO", "replication");
+                info = master.call("INFO", "replication", "memory");
+            }
+            String importBytes = RedisConnection.fields(info).getOrDefault("mem_cluster_slot_import", "0");
+            if (!importBytes.equals("0") && hasSeveralDatabases(stream)) {
+                throw new IOException(stream.master() + " is importing slots; try again when it has finished");
             }
             current.applier().advance(stream, info);
         }
@@ -416,6 +442,9 @@ public final class PsyncFollower implements Follower {
         public void applyKeyless(ShardStream stream, SourceCommand command) throws IOException {
             if (command.name().equals("function")) {
                 copyFunctions(stream);
+            } else if (command.endsSlotImport() && hasSeveralDatabases(stream)) {
+                discardStream(state, stream);
+                throw new IOException(stream.master() + " has imported slots, so its keys are copied again");
             } else if (source.isCluster()) {
                 // The handover then finds the keys that are gone.
                 BitSet deleted = command.deletedSlots();

@@ -102,6 +102,12 @@ final class SnapshotLoader {
             state.staleKeys().expiries().add(new DatabaseKey((int) database, name), value, expiresAtMillis);
         }
 
+        /** Returns true, because the keys of a slot come from its owner's snapshot. */
+        @Override
+        public boolean acceptsIncompleteSlots() {
+            return true;
+        }
+
         /** Does nothing, because the follower copies the current libraries. */
         @Override
         public void library(byte[] code) {}

@@ -75,6 +75,11 @@ record SourceCommand(int database, String name, byte[][] arguments) {
         return KEYLESS.contains(name);
     }
 
+    /** Returns whether Valkey has completed or abandoned an atomic slot migration to this shard. */
+    boolean endsSlotImport() {
+        return name.equals("cluster") && word(1).equals("syncslots") && word(2).equals("finish");
+    }
+
     /** Returns the slots whose keys a command without keys deletes in a Cluster. */
     BitSet deletedSlots() {
         BitSet slots = new BitSet();

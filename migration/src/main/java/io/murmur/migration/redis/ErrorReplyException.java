@@ -21,6 +21,12 @@ public final class ErrorReplyException extends IOException {
         return List.of(codes).contains(String.valueOf(getMessage()).split(" ", 2)[0]);
     }
 
+    /** Returns whether the server lacks the database that was selected. */
+    public boolean isMissingDatabase() {
+        String reply = String.valueOf(getMessage());
+        return reply.startsWith("ERR DB index is out of range") || reply.startsWith("ERR SELECT is not allowed");
+    }
+
     /** Returns whether the server lacks the command, as a managed service does for those that it has removed. */
     public boolean isUnknownCommand() {
         String reply = String.valueOf(getMessage());

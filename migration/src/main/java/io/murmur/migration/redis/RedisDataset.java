@@ -275,7 +275,7 @@ public final class RedisDataset implements Dataset {
                     if (error.hasCode("MOVED", "ASK", "TRYAGAIN")) {
                         continue;
                     }
-                    if (!isMissingDatabase(error)) {
+                    if (!error.isMissingDatabase()) {
                         throw error.explain(master);
                     }
                     add(
@@ -481,7 +481,7 @@ public final class RedisDataset implements Dataset {
                                         new Route(server, route.database(), error.hasCode("ASK")),
                                         ignored -> new ArrayList<>())
                                 .add(failure.getKey());
-                    } else if (!isMissingDatabase(error)) {
+                    } else if (!error.isMissingDatabase()) {
                         throw error.explain(route.server());
                     }
                 }
@@ -547,11 +547,6 @@ public final class RedisDataset implements Dataset {
         if (database != 0) {
             connection.call("SELECT", database);
         }
-    }
-
-    private static boolean isMissingDatabase(ErrorReplyException error) {
-        String reply = String.valueOf(error.getMessage());
-        return reply.startsWith("ERR DB index is out of range") || reply.startsWith("ERR SELECT is not allowed");
     }
 
     @Override

@@ -14,9 +14,10 @@ import java.util.Set;
  * @param runId changes when the process restarts
  * @param formerReplicationId changes when the server is promoted, and becomes all zeros with a new or freed backlog
  * @param applicationWrites how often the process has run {@link #APPLICATION_WRITES}, also in scripts
- * @param wasReplica whether that number may include the commands of a former master
+ * @param replicatedBytes the input from a former master or from atomic slot migrations, whose commands count as
+ *     application writes too; -1 if it is unknown
  */
-record MasterIdentity(String runId, String formerReplicationId, long applicationWrites, boolean wasReplica) {
+record MasterIdentity(String runId, String formerReplicationId, long applicationWrites, long replicatedBytes) {
     /** Common writes that a migration never sends. Blocking commands are missing, because a timeout counts as a call. */
     private static final List<String> APPLICATION_WRITES = List.of(
             "append",
@@ -53,7 +54,8 @@ record MasterIdentity(String runId, String formerReplicationId, long application
                 APPLICATION_WRITES.stream()
                         .mapToLong(name -> RedisConnection.attribute(info.getOrDefault("cmdstat_" + name, ""), "calls"))
                         .sum(),
-                !"0".equals(info.get("total_net_repl_input_bytes")));
+                Long.parseLong(info.getOrDefault("total_net_repl_input_bytes", "-1"))
+                        + Long.parseLong(info.getOrDefault("total_net_cluster_slot_import_bytes", "0")));
     }
 
     /**
@@ -66,8 +68,9 @@ record MasterIdentity(String runId, String formerReplicationId, long application
         if (parts.size() != 4) {
             throw new IllegalArgumentException(text);
         }
-        return new MasterIdentity(
-                parts.get(0), parts.get(1), Long.parseLong(parts.get(2)), Boolean.parseBoolean(parts.get(3)));
+        // Release 0.2.0 saved only whether there was such input.
+        long replicatedBytes = Long.parseLong(parts.get(3).replace("false", "0").replace("true", "-1"));
+        return new MasterIdentity(parts.get(0), parts.get(1), Long.parseLong(parts.get(2)), replicatedBytes);
     }
 
     /** Returns whether this is the same process, and it has been a master since then. */
@@ -81,12 +84,12 @@ record MasterIdentity(String runId, String formerReplicationId, long application
         return earlier.stream()
                 .filter(this::continues)
                 .findAny()
-                .map(known -> applicationWrites > known.applicationWrites)
-                .orElse(!earlier.isEmpty() && !wasReplica && applicationWrites > 0);
+                .map(known -> applicationWrites > known.applicationWrites && replicatedBytes == known.replicatedBytes)
+                .orElse(!earlier.isEmpty() && replicatedBytes == 0 && applicationWrites > 0);
     }
 
     @Override
     public String toString() {
-        return runId + ":" + formerReplicationId + ":" + applicationWrites + ":" + wasReplica;
+        return runId + ":" + formerReplicationId + ":" + applicationWrites + ":" + replicatedBytes;
     }
 }

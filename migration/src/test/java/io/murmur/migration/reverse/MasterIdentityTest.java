@@ -9,16 +9,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MasterIdentityTest {
     @ParameterizedTest
     @CsvSource({
-        "same:0:5:true, false",
-        "same:0:6:true, true",
-        "same:0:0:true, false",
+        "same:0:5:70, false",
+        "same:0:6:70, true",
+        "same:0:6:99, false",
+        "same:0:0:70, false",
         "restarted:0:0:false, false",
         "restarted:0:1:false, true",
         "promoted:1:9:true, false"
     })
     void noticesWritesOfApplications(String now, boolean expected) {
         MasterIdentity master = MasterIdentity.parse(now);
-        assertThat(master.hasApplicationWritesSince(Set.of(MasterIdentity.parse("same:0:5:true"))))
+        assertThat(master.hasApplicationWritesSince(Set.of(MasterIdentity.parse("same:0:5:70"))))
                 .isEqualTo(expected);
         assertThat(master.hasApplicationWritesSince(Set.of())).isFalse();
     }

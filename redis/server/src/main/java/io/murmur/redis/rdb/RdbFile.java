@@ -74,6 +74,11 @@ public final class RdbFile {
             return true;
         }
 
+        /** Returns whether the file may have only some keys of the slots that its server was importing. */
+        default boolean acceptsIncompleteSlots() {
+            return false;
+        }
+
         /** Accepts a leading part of a large collection, as a value of the collection's type. */
         default void part(Entry entry, RedisValue part) throws IOException {}
 
@@ -127,13 +132,16 @@ public final class RdbFile {
                 case FUNCTIONS -> handler.library(in.readString());
                 case MODULE_FIELD -> skipper.module();
                 case METADATA_OR_IMPORT -> {
-                    if (magic.startsWith("VALKEY")) {
+                    if (!magic.startsWith("VALKEY")) {
+                        skipper.keyMetadata();
+                        hasMetadata = true;
+                    } else if (handler.acceptsIncompleteSlots()) {
+                        skipper.slotImport();
+                    } else {
                         throw new DumpException(
                                 "the file was saved during a slot migration and holds only some keys of those slots;"
                                         + " save it again when the migration has finished");
                     }
-                    skipper.keyMetadata();
-                    hasMetadata = true;
                 }
                 case END -> {
                     if (hasChecksum) {

@@ -53,6 +53,14 @@ final class RdbSkipper {
         }
     }
 
+    /** Skips the record of an unfinished slot import: its name, and the first and last slot of each range. */
+    void slotImport() throws IOException {
+        in.readString();
+        for (long ranges = in.readLength(); ranges > 0; ranges--) {
+            lengths(2);
+        }
+    }
+
     private void lengths(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             in.skipLength();

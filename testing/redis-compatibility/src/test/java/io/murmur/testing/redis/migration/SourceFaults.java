@@ -81,11 +81,19 @@ final class SourceFaults {
 
     /** Moves a range of slots with the atomic slot migration of Redis 8.8 or Valkey 9.1. */
     void migrateSlots(int from, int to, int first, int last) {
+        startSlotMigration(from, to, first, last);
+        awaitSlotMigration(from, to, last);
+    }
+
+    void startSlotMigration(int from, int to, int first, int last) {
         String range = first + " " + last;
         String reply = source.release() == RedisRelease.VALKEY_9_1
                 ? source.run(from, "CLUSTER MIGRATESLOTS SLOTSRANGE " + range + " NODE " + id(to))
                 : source.run(to, "CLUSTER MIGRATION IMPORT " + range);
         assertThat(reply).doesNotStartWith("(error)");
+    }
+
+    void awaitSlotMigration(int from, int to, int last) {
         Await.until(
                 "the slots have moved",
                 TIMEOUT,
