@@ -2,6 +2,7 @@ package io.murmur.simulation;
 
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ScanOutcome;
+import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -83,7 +84,9 @@ final class KeyCountCheck {
                             .filter(entry ->
                                     entry.key().isEntry() && entry.key().cache().equals(cache))
                             .forEach(entry -> {
-                                if (entry.cell() instanceof Cell.Live live) {
+                                // An abandoned intent counts as its previous value until it is resolved.
+                                TransactionLock intent = TransactionLock.of(entry.cell());
+                                if ((intent == null ? entry.cell() : intent.previous()) instanceof Cell.Live live) {
                                     stored[live.expiresAtMillis() == Cell.NEVER ? 0 : 1]++;
                                 }
                             });
