@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -64,7 +65,7 @@ public final class MurmurCacheManager implements CacheManager, DisposableBean {
         SpringCache known = caches.get(name);
         SpringCache cache = known != null ? known : open(name);
         cache.awaitCreation();
-        return cache;
+        return properties.isTransactionAware() ? new TransactionAwareCacheDecorator(cache) : cache;
     }
 
     private SpringCache open(String name) {

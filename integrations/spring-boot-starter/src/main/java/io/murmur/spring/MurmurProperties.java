@@ -61,6 +61,9 @@ public class MurmurProperties {
     /** How cache operations behave when the cluster is unavailable. */
     private OnFailure onFailure = OnFailure.MISS;
 
+    /** Whether puts and evictions wait for the commit of the current Spring transaction. Requires spring-tx. */
+    private boolean transactionAware;
+
     /** Whether to auto-configure Murmur. */
     private boolean enabled = true;
 
@@ -168,6 +171,14 @@ public class MurmurProperties {
 
     public void setOnFailure(OnFailure onFailure) {
         this.onFailure = onFailure;
+    }
+
+    public boolean isTransactionAware() {
+        return transactionAware;
+    }
+
+    public void setTransactionAware(boolean transactionAware) {
+        this.transactionAware = transactionAware;
     }
 
     public boolean isEnabled() {

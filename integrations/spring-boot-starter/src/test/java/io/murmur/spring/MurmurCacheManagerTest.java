@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.Cache;
 import org.springframework.cache.Cache.ValueWrapper;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.unit.DataSize;
 
 /** Tests the cache operations that plain {@code @Cacheable} methods do not use, and recovery from failures. */
@@ -54,7 +56,8 @@ class MurmurCacheManagerTest {
                 return failure -> {};
             })
             .build();
-    private final MurmurCacheManager caches = new MurmurCacheManager(client, properties());
+    private final MurmurProperties settings = properties();
+    private final MurmurCacheManager caches = new MurmurCacheManager(client, settings);
 
     private static MurmurProperties properties() {
         MurmurProperties.CacheProperties near = new MurmurProperties.CacheProperties();
@@ -98,6 +101,22 @@ class MurmurCacheManagerTest {
         assertThat(threads).extracting(Thread::getName).containsExactly("murmur-spring");
         caches.destroy();
         assertThat(threads.element().join(Duration.ofSeconds(20))).isTrue();
+    }
+
+    @Test
+    void transactionAwareCacheChangesOnlyAfterTheCommit() {
+        settings.setTransactionAware(true);
+        near().put("order", "old");
+        TransactionSynchronizationManager.initSynchronization();
+        try {
+            near().put("order", "new");
+            assertThat(near().get("order", String.class)).isEqualTo("old");
+
+            TransactionSynchronizationUtils.triggerAfterCommit();
+            assertThat(near().get("order", String.class)).isEqualTo("new");
+        } finally {
+            TransactionSynchronizationManager.clearSynchronization();
+        }
     }
 
     @Test
