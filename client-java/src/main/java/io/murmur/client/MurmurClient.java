@@ -104,7 +104,8 @@ public interface MurmurClient extends AutoCloseable {
      *
      * @param options may set a serial level and a timeout
      * @throws IllegalArgumentException if any other option is set
-     * @throws IllegalStateException inside another transaction of this client, or on the client's event loop
+     * @throws IllegalStateException inside another transaction of this client, on the client's event loop, or if the
+     *     function writes to a cache, view or topic of this client without using the context
      * @throws MurmurException if the transaction fails
      */
     <T extends @Nullable Object> T transactionResult(RequestOptions options, Function<TransactionContext, T> function);

@@ -273,7 +273,7 @@ class CollectionViewsTest {
 
         list.asList().sort((first, second) -> {
             if (!hasChanged.getAndSet(true)) {
-                list.addFirst("last");
+                CompletableFuture.runAsync(() -> list.addFirst("last")).join();
             }
             return first.compareTo(second);
         });
@@ -507,7 +507,7 @@ class CollectionViewsTest {
             assertThatThrownBy(() -> tx.view(list).pollFirst(HOUR)).hasMessageContaining("cannot wait");
             assertThat(set.isEmpty()).isTrue();
             if (runs.incrementAndGet() == 1) {
-                list.addFirst("first");
+                CompletableFuture.runAsync(() -> list.addFirst("first")).join();
             }
         });
 

@@ -120,7 +120,7 @@ class HotKeysEndpointTest {
         client.transaction(tx -> {
             tx.put(cache, "target", tx.get(cache, "source").orElse("none"));
             if (isFirstRun.getAndSet(false)) {
-                cache.put("source", "1");
+                other.cache(CACHE, Codec.string(), Codec.string()).put("source", "1");
             }
         });
 

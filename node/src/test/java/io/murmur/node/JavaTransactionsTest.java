@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -80,7 +81,7 @@ class JavaTransactionsTest {
     /** Counts a run, and lets another writer interfere with the first. */
     private void inFirstRun(Runnable interference) {
         if (runs.incrementAndGet() == 1) {
-            interference.run();
+            CompletableFuture.runAsync(interference).join();
         }
     }
 
@@ -358,6 +359,26 @@ class JavaTransactionsTest {
         });
 
         assertThat(arrays.get("a").orElseThrow()).containsExactly(1);
+    }
+
+    @Test
+    void rejectsWritesThatBypassTheContext() {
+        List<Runnable> writes = List.of(
+                () -> counters.increment("a", 1),
+                () -> cache.putIfAbsent("a", "1"),
+                () -> cache.loading(key -> Optional.empty()).put("a", "1"),
+                () -> map.merge("a", "1", String::concat),
+                () -> cache.queueView("a", TEXT).send("1"),
+                () -> client.topic("a", TEXT).publish("1"));
+
+        assertThat(writes)
+                .allSatisfy(write -> assertThatIllegalStateException()
+                        .isThrownBy(() -> client.transaction(tx -> write.run()))
+                        .withMessageContaining("use the TransactionContext"));
+
+        assertThat(map.size()).isZero();
+        client.transaction(tx ->
+                assertThat(cache.loading(key -> Optional.of("loaded")).get("a")).hasValue("loaded"));
     }
 
     @Test

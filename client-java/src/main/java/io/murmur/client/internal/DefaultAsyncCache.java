@@ -88,37 +88,38 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     public CompletableFuture<WriteResult> put(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return plain.put(key, value, CacheOperation.PUT.check(options));
+        return plain.put(key, value, checkWrite(CacheOperation.PUT, options));
     }
 
     @Override
     public CompletableFuture<WriteResult> delete(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return plain.delete(key, CacheOperation.DELETE.check(options));
+        return plain.delete(key, checkWrite(CacheOperation.DELETE, options));
     }
 
     @Override
     public CompletableFuture<WriteResult> invalidateTag(String tag, RequestOptions options) {
-        return plain.invalidateTag(DefaultRequestOptions.checkTag(tag), CacheOperation.INVALIDATE_TAG.check(options));
+        return plain.invalidateTag(
+                DefaultRequestOptions.checkTag(tag), checkWrite(CacheOperation.INVALIDATE_TAG, options));
     }
 
     @Override
     public CompletableFuture<WriteResult> clear(RequestOptions options) {
-        return plain.clear(CacheOperation.CLEAR.check(options));
+        return plain.clear(checkWrite(CacheOperation.CLEAR, options));
     }
 
     @Override
     public CompletableFuture<ConditionalResult<V>> putIfAbsent(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return atomics.putIfAbsent(key, value, CacheOperation.PUT_IF_ABSENT.check(options));
+        return atomics.putIfAbsent(key, value, checkConditionalWrite(CacheOperation.PUT_IF_ABSENT, options));
     }
 
     @Override
     public CompletableFuture<ConditionalResult<V>> replace(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return atomics.replace(key, value, CacheOperation.REPLACE.check(options));
+        return atomics.replace(key, value, checkWrite(CacheOperation.REPLACE, options));
     }
 
     @Override
@@ -126,33 +127,35 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(expected, "expected");
         Objects.requireNonNull(value, "value");
-        return atomics.compareAndSet(key, expected, value, CacheOperation.COMPARE_AND_SET.check(options));
+        return atomics.compareAndSet(
+                key, expected, value, checkConditionalWrite(CacheOperation.COMPARE_AND_SET, options));
     }
 
     @Override
     public CompletableFuture<ConditionalResult<V>> compareAndDelete(K key, V expected, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(expected, "expected");
-        return atomics.compareAndDelete(key, expected, CacheOperation.COMPARE_AND_DELETE.check(options));
+        return atomics.compareAndDelete(
+                key, expected, checkConditionalWrite(CacheOperation.COMPARE_AND_DELETE, options));
     }
 
     @Override
     public CompletableFuture<Optional<V>> getAndPut(K key, V value, RequestOptions options) {
         Objects.requireNonNull(key, "key");
         Objects.requireNonNull(value, "value");
-        return atomics.getAndPut(key, value, CacheOperation.GET_AND_PUT.check(options));
+        return atomics.getAndPut(key, value, checkWrite(CacheOperation.GET_AND_PUT, options));
     }
 
     @Override
     public CompletableFuture<Optional<V>> getAndDelete(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.getAndDelete(key, CacheOperation.GET_AND_DELETE.check(options));
+        return atomics.getAndDelete(key, checkWrite(CacheOperation.GET_AND_DELETE, options));
     }
 
     @Override
     public CompletableFuture<Long> increment(K key, long delta, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.increment(key, delta, CacheOperation.INCREMENT.check(options));
+        return atomics.increment(key, delta, checkWrite(CacheOperation.INCREMENT, options));
     }
 
     @Override
@@ -164,13 +167,13 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     @Override
     public CompletableFuture<Boolean> expire(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.expire(key, CacheOperation.EXPIRE.check(options));
+        return atomics.expire(key, checkWrite(CacheOperation.EXPIRE, options));
     }
 
     @Override
     public CompletableFuture<Optional<V>> getAndTouch(K key, RequestOptions options) {
         Objects.requireNonNull(key, "key");
-        return atomics.getAndTouch(key, CacheOperation.GET_AND_TOUCH.check(options));
+        return atomics.getAndTouch(key, checkWrite(CacheOperation.GET_AND_TOUCH, options));
     }
 
     @Override
@@ -190,7 +193,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
                 "compute",
                 key,
                 current -> Optional.ofNullable(function.apply(key, current.orElse(null))),
-                CacheOperation.COMPUTE.check(options),
+                checkWrite(CacheOperation.COMPUTE, options),
                 executor);
     }
 
@@ -213,7 +216,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
                 "merge",
                 key,
                 current -> Optional.ofNullable(current.isEmpty() ? value : function.apply(current.get(), value)),
-                CacheOperation.MERGE.check(options),
+                checkWrite(CacheOperation.MERGE, options),
                 executor);
     }
 
@@ -221,14 +224,14 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     public CompletableFuture<BatchResult<K, WriteResult>> deleteAll(
             Collection<? extends K> keys, RequestOptions options) {
         Objects.requireNonNull(keys, "keys").forEach(key -> Objects.requireNonNull(key, "key"));
-        return batches.deleteAll(keys, CacheOperation.DELETE_ALL.check(options));
+        return batches.deleteAll(keys, checkWrite(CacheOperation.DELETE_ALL, options));
     }
 
     @Override
     public CompletableFuture<Long> deleteByPrefix(K prefix, RequestOptions options) {
         Objects.requireNonNull(prefix, "prefix");
         return new PrefixDeletion(
-                        requests, keyCodec.encodePrefix(prefix), CacheOperation.DELETE_BY_PREFIX.check(options))
+                        requests, keyCodec.encodePrefix(prefix), checkWrite(CacheOperation.DELETE_BY_PREFIX, options))
                 .start();
     }
 
@@ -245,7 +248,7 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(value, "value");
         });
-        return batches.putAll(entries, CacheOperation.PUT_ALL.check(options));
+        return batches.putAll(entries, checkWrite(CacheOperation.PUT_ALL, options));
     }
 
     CompletableFuture<ClientReply.Keys> keys(int slot, @Nullable Key after, DefaultRequestOptions options) {
@@ -261,6 +264,16 @@ final class DefaultAsyncCache<K, V> implements InternalCache<K, V> {
     public AsyncLoadingCache<K, V> loading(AsyncCacheLoader<? super K, V> loader, LoadingOptions options) {
         Objects.requireNonNull(loader, "loader");
         return new DefaultAsyncLoadingCache<>(this, loader, DefaultLoadingOptions.of(options));
+    }
+
+    private DefaultRequestOptions checkWrite(CacheOperation operation, RequestOptions options) {
+        requests.checkWriteAllowed();
+        return operation.check(options);
+    }
+
+    /** Exempts the raw views, through which the read of a loading cache stores its lease and the loaded value. */
+    private DefaultRequestOptions checkConditionalWrite(CacheOperation operation, RequestOptions options) {
+        return valueCodec instanceof RawCodec ? operation.check(options) : checkWrite(operation, options);
     }
 
     ClientScope scope() {

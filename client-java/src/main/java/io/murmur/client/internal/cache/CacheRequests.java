@@ -65,6 +65,11 @@ public final class CacheRequests {
         return serialLevel;
     }
 
+    /** Throws {@link IllegalStateException} inside the function of a transaction. */
+    public void checkWriteAllowed() {
+        router.transactionGuard().checkWriteAllowed(name);
+    }
+
     /** Creates a request without submitting it. Its timeout starts now. */
     public PendingCall call(
             Key key,

@@ -94,6 +94,7 @@ public final class Router implements Link.Listener {
     private final VersionGenerator versions;
     private final DecayingHistogram latencies = new DecayingHistogram(new LogBuckets(0), LATENCY_BUCKETS);
     private final RingRefresh refresh = new RingRefresh();
+    private final TransactionGuard transactionGuard = new TransactionGuard();
     private final Links links;
     private final List<String> seeds;
     private final @Nullable RequestObserver observer;
@@ -157,6 +158,10 @@ public final class Router implements Link.Listener {
     /** Returns the connections to the nodes. */
     public Links links() {
         return links;
+    }
+
+    public TransactionGuard transactionGuard() {
+        return transactionGuard;
     }
 
     public RouterEnvironment environment() {

@@ -233,6 +233,7 @@ public final class DefaultLoadingCache<K, V> implements LoadingCache<K, V> {
 
     /** Runs the writer. If it fails, the database's state is unknown, so the key is invalidated to force a reload. */
     private void write(EncodedKey<K> key, WriteAction action) {
+        entries.requests().checkWriteAllowed();
         try {
             action.run();
         } catch (Exception e) {

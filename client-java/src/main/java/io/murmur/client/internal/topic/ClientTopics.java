@@ -111,6 +111,7 @@ public final class ClientTopics {
         @Override
         public CompletableFuture<Void> publishAsync(M message) {
             Objects.requireNonNull(message, "message");
+            router.transactionGuard().checkWriteAllowed(name());
             CompletableFuture<Void> result = router.observed("publish", OBSERVED_NAME, new CompletableFuture<>());
             try {
                 publisher.publish(new TopicMessage(kind == Kind.SHARDED, encodedName, encode(message)), result);

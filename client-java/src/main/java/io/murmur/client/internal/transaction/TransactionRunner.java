@@ -36,7 +36,6 @@ public final class TransactionRunner {
 
     private final CacheRequests requests;
     private final ConflictQueues queues;
-    private final ThreadLocal<Boolean> isRunning = new ThreadLocal<>();
 
     /** The last commit of each session that is not in use. Reusing sessions limits the records that nodes keep. */
     private final Deque<CommitId> idleSessions = new ConcurrentLinkedDeque<>();
@@ -50,15 +49,11 @@ public final class TransactionRunner {
     public <T extends @Nullable Object> T run(RequestOptions given, Function<TransactionContext, T> function) {
         DefaultRequestOptions options = requests.withSerialLevel(CacheOperation.TRANSACTION.check(given));
         requests.router().checkBlockingAllowed();
-        if (isRunning.get() != null) {
-            throw new IllegalStateException(
-                    "transactions cannot be nested; pass the TransactionContext to the inner code instead");
-        }
-        CompletableFuture<Boolean> observed =
-                requests.router().observed("transaction", ALL_CACHES, new CompletableFuture<>());
+        CompletableFuture<Boolean> observed = new CompletableFuture<>();
         Runs runs = new Runs(options);
-        isRunning.set(true);
+        requests.router().transactionGuard().enter();
         try {
+            requests.router().observed("transaction", ALL_CACHES, observed);
             T result = runs.untilCommitted(function);
             observed.complete(true);
             return result;
@@ -66,7 +61,7 @@ public final class TransactionRunner {
             observed.completeExceptionally(e);
             throw e;
         } finally {
-            isRunning.remove();
+            requests.router().transactionGuard().exit();
             runs.ticket.leave();
         }
     }

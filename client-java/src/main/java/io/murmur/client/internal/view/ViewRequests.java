@@ -314,6 +314,9 @@ public final class ViewRequests {
     /** Runs a blocking action, and reports it to the request observer as one operation. */
     <T> T observe(Opcode type, Supplier<T> action) {
         requests.router().checkBlockingAllowed();
+        if (type.isWrite()) {
+            requests.checkWriteAllowed();
+        }
         CompletableFuture<T> observed = requests.router()
                 .observed(type.name().toLowerCase(Locale.ROOT), key.cache(), new CompletableFuture<>());
         try {
