@@ -92,10 +92,13 @@ public interface MurmurClient extends AutoCloseable {
      * strictly serializable: they take effect together, at one instant before this method returns. They are applied
      * exactly once, even if a node fails during the commit.
      *
-     * <p>The function runs on the calling thread, and holds no locks. It runs again if another writer has changed
-     * something that it has read, so it should have no side effects. A run that is discarded may have seen values of
-     * different moments. If the function throws an exception, nothing changes. The exception is rethrown if the run has
-     * seen a consistent state; otherwise the function runs again.
+     * <p>The function runs on the calling thread. It runs again if another writer has changed something that it has
+     * read, so it should have no side effects. A run that is discarded may have seen values of different moments. If
+     * the function throws an exception, nothing changes. The exception is rethrown if the run has seen a consistent
+     * state; otherwise the function runs again.
+     *
+     * <p>After three conflicts, the keys stay locked during the next run, so that other writers cannot starve the
+     * transaction. The locks expire after a third of the timeout, or after 5 s if that is shorter.
      *
      * <p>Transactions of this client that conflict take turns. The timeout applies to each request, and to all reruns
      * together, but not to the wait for a turn. If conflicts use it up, the transaction fails with a

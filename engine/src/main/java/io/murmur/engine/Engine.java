@@ -49,6 +49,7 @@ import io.murmur.membership.DiskRingStore;
 import io.murmur.membership.PartitionSyncs;
 import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingRecovery;
+import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
@@ -743,18 +744,22 @@ public final class Engine implements Receiver {
                     () -> shard.views()
                             .coordinate(view, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Commit commit) {
-            EngineShard shard = router.nearestShard(
-                    commit.steps().getFirst().request().key().slot());
+            EngineShard shard = commit.lockId() != ClientRequest.Commit.NO_LOCKS
+                    ? router.shardOfLock(commit.lockId())
+                    : router.nearestShard(
+                            commit.steps().getFirst().request().key().slot());
             shard.run(
                     waits,
                     () -> shard.commits()
                             .coordinate(commit, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Preview preview) {
             EngineShard shard = router.shardOf(preview.key());
+            Cell locked = router.shardOfLock(preview.copyId()).commits().lockedCell(preview.copyId(), preview.key());
             shard.run(
                     waits,
                     () -> shard.previews()
-                            .coordinate(preview, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
+                            .coordinate(
+                                    preview, locked, sinceNanos, waits, replyTo(request, waits, callerLoop, reply)));
         } else if (request instanceof ClientRequest.Clear clear) {
             control.run(() -> changes.clearStarted(clear.cache()));
             router.call(clear, sinceNanos, requester, callerLoop, result -> {

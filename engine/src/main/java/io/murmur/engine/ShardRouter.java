@@ -275,6 +275,11 @@ final class ShardRouter {
         }
     }
 
+    /** Returns the shard that runs all commits with a {@link ClientRequest.Commit#lockId}. */
+    EngineShard shardOfLock(long lockId) {
+        return shards.get(Math.floorMod(lockId, shards.size()));
+    }
+
     /** Returns the shard that coordinates a listing or a count. */
     EngineShard scanningShard(SlotSet slots) {
         return nearestShard(slots.first());

@@ -41,6 +41,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the transactions of the Java client on three nodes, together with a Redis client. */
 @Timeout(120)
@@ -130,6 +132,30 @@ class JavaTransactionsTest {
         assertThat(runs).hasValue(2);
         assertThat(cache.get("copy")).hasValue(prefix + 2);
         assertThat(counters.get("commits")).hasValue(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void commitsAlthoughAnotherWriterInterferesWithEveryRun(boolean isWriting) {
+        List<CompletableFuture<Long>> increments = new ArrayList<>();
+
+        long seen = client.transactionResult(tx -> {
+            long value = tx.getAll(counters, List.of("busy")).getOrDefault("busy", 0L);
+            increments.add(CompletableFuture.supplyAsync(() -> counters.increment("busy", 1)));
+            if (runs.incrementAndGet() < 4) {
+                increments.getLast().join();
+            } else {
+                assertThat(increments.getLast().copy()).as("waits for the lock").failsWithin(Duration.ofMillis(200));
+            }
+            if (isWriting) {
+                tx.put(counters, "busy", 10 * value);
+                tx.view(map).put("run " + runs, "");
+            }
+            return value;
+        });
+
+        assertThat(seen).isEqualTo(3);
+        assertThat(increments.getLast().join()).isEqualTo(isWriting ? 31 : 4);
     }
 
     @Test

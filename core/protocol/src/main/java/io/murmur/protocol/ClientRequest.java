@@ -9,6 +9,7 @@ import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.protocol.schema.Wire;
@@ -462,8 +463,10 @@ public sealed interface ClientRequest extends Message.Request {
      * @param level SERIAL or LOCAL_SERIAL
      * @param commitId identifies the commit in all its attempts; null to compare the results and change nothing
      * @param origin the start time of the commit, and whether it is a retry; required with a {@code commitId}
+     * @param lockId a secret random id, or {@link #NO_LOCKS}. After a conflict, the node may keep the keys locked for
+     *     the next commit with this id
      */
-    @Wire(103)
+    @Wire({Commit.TYPE, Commit.TYPE_WITH_LOCK_ID})
     record Commit(
             long id,
             long epoch,
@@ -471,14 +474,42 @@ public sealed interface ClientRequest extends Message.Request {
             @Size(Commit.MAX_STEPS) List<Step> steps,
             Consistency level,
             @Nullable CommitId commitId,
-            @Nullable IdempotencyKey origin)
+            @Nullable IdempotencyKey origin,
+            @As("lock id") long lockId)
             implements MultiKey {
+        public static final int TYPE = 103;
+        public static final int TYPE_WITH_LOCK_ID = 105;
+
+        /** The {@link #lockId} of a commit that keeps no locks after a conflict. */
+        public static final long NO_LOCKS = 0;
 
         /** Maximum number of steps. It allows a read and a write of each of 100,000 keys. */
         public static final int MAX_STEPS = 1 << 18;
 
         /** Maximum encoded size of all steps. */
         public static final int MAX_BYTES = 15 << 20;
+
+        /** Creates a commit that keeps no locks after a conflict. */
+        public Commit(
+                long id,
+                long epoch,
+                long deadlineNanos,
+                List<Step> steps,
+                Consistency level,
+                @Nullable CommitId commitId,
+                @Nullable IdempotencyKey origin) {
+            this(id, epoch, deadlineNanos, steps, level, commitId, origin, NO_LOCKS);
+        }
+
+        /** Returns the code of the wire format that this message needs. */
+        public int typeCode() {
+            return lockId == NO_LOCKS ? TYPE : TYPE_WITH_LOCK_ID;
+        }
+
+        @Override
+        public int sinceVersion() {
+            return lockId == NO_LOCKS ? IdempotencyKey.sinceVersion(origin) : ClusterVersion.V6;
+        }
 
         /** Returns the request of each step. */
         public List<OneKey> requests() {
@@ -519,7 +550,8 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param requests the transaction's earlier writes of the key, followed by the request whose result is needed
      * @param level the level at which the key is read
-     * @param copyId a random id under which the node may keep the copy for the next preview, or 0 to discard it
+     * @param copyId a random id under which the node may keep the copy for the next preview, or 0 to discard it.
+     *     A {@link Commit#lockId} also selects the value that is locked under that id
      * @param omittedWrites the number of writes that {@code requests} omits, because the copy has them. The result is a
      *     {@link ClientReply.Conflict} if the node has no such copy
      */

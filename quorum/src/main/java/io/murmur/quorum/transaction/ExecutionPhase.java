@@ -197,11 +197,11 @@ final class ExecutionPhase implements Phase {
     private final class Run implements TransactionView {
         private final TransactionCall<?> call;
         private final long startNanos;
-        private final long wallMillis = context.wallMillis();
         private final Set<Key> used = new LinkedHashSet<>();
         private final Map<Key, Cell> writes = new LinkedHashMap<>();
         private final List<Key> guessed = new ArrayList<>();
         private final Set<Key> untagged = new HashSet<>();
+        private long wallMillis = context.wallMillis();
         private long bytes;
         private long endNanos;
         private boolean isStarting = true;
@@ -363,20 +363,26 @@ final class ExecutionPhase implements Phase {
         }
 
         @Override
-        public CompletableFuture<Void> lock(Key key) {
-            used.add(key);
+        public CompletableFuture<Void> lock(List<Key> keys) {
             CompletableFuture<Void> locked = new CompletableFuture<>();
             coordinator.router().execute(() -> {
                 awaitedLock = locked;
+                used.addAll(keys);
                 // Lets a failure find this request, and a restart lock all these keys together.
                 call.setDiscoveredKeys(used);
-                Failure rejection = coordinator.rejection(key, transaction.level());
+                for (Key key : keys) {
+                    Failure rejection = coordinator.rejection(key, transaction.level());
+                    if (rejection != null) {
+                        transaction.fail(key, rejection);
+                    }
+                }
                 if (transaction.isOver()) {
                     cancel();
-                } else if (rejection != null) {
-                    transaction.fail(key, rejection);
                 } else {
-                    locks.acquireAndRead(List.of(key), () -> locked.complete(null));
+                    locks.acquireAndRead(keys, () -> {
+                        wallMillis = call.isInteractive() ? context.wallMillis() : wallMillis;
+                        locked.complete(null);
+                    });
                 }
             });
             return locked;

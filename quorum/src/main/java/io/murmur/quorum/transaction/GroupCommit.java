@@ -42,7 +42,7 @@ final class GroupCommit {
 
     /** Adds a request to a group, or returns false if it should start now. */
     boolean tryAdd(TransactionCall<?> call) {
-        Set<NodeId> replicas = transactions == 0 ? null : commonReplicas(call.keys());
+        Set<NodeId> replicas = transactions == 0 || call.isInteractive() ? null : commonReplicas(call.keys());
         if (replicas == null) {
             return false;
         }

@@ -22,19 +22,21 @@ final class TransactionBatch {
     private final Consistency level;
     private final List<TransactionCall<?>> calls = new ArrayList<>();
     private final Set<Key> declaredKeys = new LinkedHashSet<>();
-    private boolean isJoinable = true;
+    private boolean isJoinable;
     private boolean isInDoubt;
 
     TransactionBatch(TransactionCoordinator coordinator, Transaction transaction, List<TransactionCall<?>> first) {
         this.coordinator = coordinator;
         this.transaction = transaction;
         this.level = first.getFirst().level();
+        this.isJoinable = !first.getFirst().isInteractive();
         first.forEach(this::add);
     }
 
     /** Adds a request, or returns false if it is too late or does not fit. */
     boolean tryAdd(TransactionCall<?> call) {
         boolean fits = isJoinable
+                && !call.isInteractive()
                 && call.level().equals(level)
                 && calls.size() < MAX_CALLS
                 && declaredKeys.size() + call.keys().size() <= MAX_JOINED_KEYS;
@@ -48,7 +50,7 @@ final class TransactionBatch {
         calls.add(call);
         call.setTransaction(transaction);
         declaredKeys.addAll(call.keys());
-        if (declaredKeys.size() <= MAX_JOINED_KEYS) {
+        if (isJoinable && declaredKeys.size() <= MAX_JOINED_KEYS) {
             call.keys().forEach(key -> coordinator.joinable().put(key, this));
         }
     }

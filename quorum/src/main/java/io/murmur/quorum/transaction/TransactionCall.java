@@ -128,6 +128,10 @@ final class TransactionCall<R> implements WaitRecorder {
         return priority;
     }
 
+    boolean isInteractive() {
+        return request.function().isInteractive();
+    }
+
     int wrongRuns() {
         return wrongRuns;
     }

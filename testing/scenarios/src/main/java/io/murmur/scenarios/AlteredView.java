@@ -3,6 +3,7 @@ package io.murmur.scenarios;
 import io.murmur.cluster.atomic.TransactionView;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Forwards to another view. */
@@ -49,8 +50,8 @@ abstract class AlteredView implements TransactionView {
     }
 
     @Override
-    public CompletableFuture<Void> lock(Key key) {
-        return view.lock(key);
+    public CompletableFuture<Void> lock(List<Key> keys) {
+        return view.lock(keys);
     }
 
     @Override

@@ -297,6 +297,20 @@ final class TransactionMutants {
                         new IdempotencyKey(now, origin.sinceNanos(), origin.isRetry(), origin.clientId()));
             }));
 
+    /** A commit releases its keys after a conflict, although it has a lock id. */
+    static final Mutant UNLOCK_AFTER_CONFLICT = new Mutant(
+            "CommitRulesTest#writerWaitsForTheRunAfterAConflict",
+            onClientRequest(
+                    ClientRequest.Commit.class,
+                    it -> new ClientRequest.Commit(
+                            it.id(),
+                            it.epoch(),
+                            it.deadlineNanos(),
+                            it.steps(),
+                            it.level(),
+                            it.commitId(),
+                            it.origin())));
+
     private TransactionMutants() {}
 
     private static ClientRequest.Commit withSteps(
@@ -305,7 +319,14 @@ final class TransactionMutants {
             ClientRequest.@Nullable CommitId id,
             @Nullable IdempotencyKey origin) {
         return new ClientRequest.Commit(
-                commit.id(), commit.epoch(), commit.deadlineNanos(), steps, commit.level(), id, origin);
+                commit.id(),
+                commit.epoch(),
+                commit.deadlineNanos(),
+                steps,
+                commit.level(),
+                id,
+                origin,
+                commit.lockId());
     }
 
     /** Returns a storage that derives the last change of each cell from its version. */

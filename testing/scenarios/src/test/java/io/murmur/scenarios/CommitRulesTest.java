@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Committed;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies that all attempts of a Java client's commit have one outcome, and how nodes keep previews. */
 class CommitRulesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final long COPY_ID = 7;
     private static final Key COUNTER = Key.of(ClusterScenario.CACHE.name(), "counter");
     private static final Key GUARD = Key.of(ClusterScenario.CACHE.name(), "guard");
     private static final Key MAP = Key.of(ClusterScenario.CACHE.name(), "map");
@@ -59,6 +61,7 @@ class CommitRulesTest {
     private static final class Client {
         private final Queue<Message> replies = new ArrayDeque<>();
         private final ThreeNodes nodes;
+        private long lockId;
 
         Client(Mutant mutant) {
             nodes = ThreeNodes.start(mutant, SimulationProfile.QUEUES, replies::add);
@@ -79,18 +82,21 @@ class CommitRulesTest {
             return call(
                     node,
                     deadline -> new ClientRequest.Commit(
-                            node, 0, deadline, List.of(steps), Consistency.SERIAL, id, origin));
+                            node, 0, deadline, List.of(steps), Consistency.SERIAL, id, origin, lockId));
         }
 
         Result preview(int node, int omittedWrites, OneKey... requests) {
             return call(
                     node,
                     deadline -> new ClientRequest.Preview(
-                            1, 0, deadline, List.of(requests), Consistency.QUORUM, 7, omittedWrites));
+                            1, 0, deadline, List.of(requests), Consistency.QUORUM, COPY_ID, omittedWrites));
         }
 
         void update(Key key, AtomicOperation operation) {
-            call(1, deadline -> new ClientRequest.AtomicUpdate(1, 0, deadline, key, operation));
+            call(
+                    1,
+                    deadline ->
+                            new ClientRequest.AtomicUpdate(1, 0, deadline, key, operation, false, nodes.newOrigin(0)));
         }
 
         long counter() {
@@ -116,6 +122,52 @@ class CommitRulesTest {
         client.update(GUARD, new AtomicOperation.Increment(1, ClientRequest.TTL_NONE));
         client.commit(0, 1, client.nodes.newOrigin(0), INCREMENT, GUARD_IS_ABSENT);
         return client.counter();
+    }
+
+    /** Returns a client whose commit has conflicted at node 0 with a lock id. */
+    private static Client afterConflict(Mutant mutant) {
+        Client client = new Client(mutant);
+        client.lockId = COPY_ID;
+        client.update(GUARD, new AtomicOperation.Increment(1, 1000));
+        assertThat(client.commit(0, 1, client.nodes.newOrigin(0), INCREMENT, GUARD_IS_ABSENT))
+                .isEqualTo(new Conflict(1));
+        return client;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "UNLOCK_AFTER_CONFLICT"})
+    void writerWaitsForTheRunAfterAConflict(Mutant mutant) {
+        Client client = afterConflict(mutant);
+        // Ordinary reads wait behind a write at this level.
+        client.nodes.send(
+                MEMBERS.get(1).id(),
+                new ClientRequest.Put(
+                        1,
+                        0,
+                        client.nodes.deadline(TIMEOUT),
+                        GUARD,
+                        TypedValue.string(new byte[1]),
+                        0,
+                        new Consistency.Count(2)));
+        // The locked value expires meanwhile.
+        client.nodes.world().run(Duration.ofMillis(1200));
+        client.replies.clear();
+
+        client.preview(0, 0, GUARD_IS_ABSENT.request());
+        client.commit(0, 2, client.nodes.newOrigin(0), INCREMENT, GUARD_IS_ABSENT, increment(MAP));
+        client.nodes.world().run(TIMEOUT);
+        client.replies.clear();
+
+        assertThat(client.counter()).isEqualTo(mutant.equals(Mutant.NONE) ? 1 : 0);
+    }
+
+    @Test
+    void locksOfASilentClientExpireWithoutRunningItsCommitAgain() {
+        Client client = afterConflict(Mutant.NONE);
+
+        client.update(COUNTER, new AtomicOperation.Increment(10, ClientRequest.TTL_NONE));
+
+        assertThat(client.counter()).isEqualTo(10);
     }
 
     @Test
@@ -157,6 +209,8 @@ class CommitRulesTest {
 
     private static Result delayedAttemptAfterConflict(Mutant mutant) {
         Client client = new Client(mutant);
+        // A lock id must not keep the retry from recording its conflict.
+        client.lockId = COPY_ID;
         IdempotencyKey first = client.nodes.newOrigin(0);
         client.update(GUARD, new AtomicOperation.Increment(1, ClientRequest.TTL_NONE));
         assertThat(client.commit(1, 1, retryOf(first), INCREMENT, GUARD_IS_ABSENT))

@@ -164,7 +164,7 @@ class TransactionProgressTest {
             CompletableFuture<?> locked =
                     cluster.slowly(Duration.ofMillis(40), List.of(), List.of()).run(view);
             for (Key key : keys) {
-                locked = locked.thenCompose(ignored -> view.lock(key));
+                locked = locked.thenCompose(ignored -> view.lock(List.of(key)));
             }
             return locked.thenApply(ignored -> increment(view, keys, keys));
         });

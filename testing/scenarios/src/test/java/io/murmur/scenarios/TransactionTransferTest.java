@@ -576,7 +576,7 @@ class TransactionTransferTest {
         Pending<Boolean> older = cluster.transactAsync(
                 THIRD,
                 List.of(C),
-                view -> gate.thenCompose(ignored -> view.lock(A)).thenApply(ignored -> true));
+                view -> gate.thenCompose(ignored -> view.lock(List.of(A))).thenApply(ignored -> true));
         cluster.world.run(Duration.ofMillis(5));
         Hold transfer = cluster.hold(Sent::isTransfer);
         List<Pending<List<Integer>>> requests = chainWhoseRecipientDiscoversC(cluster);

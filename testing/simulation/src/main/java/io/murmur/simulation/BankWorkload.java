@@ -87,7 +87,7 @@ public final class BankWorkload extends AbstractWorkload {
         endNanos = world.nowNanos() + 10 * SECOND;
         running += CLIENTS;
         for (int number = 1; number <= CLIENTS; number++) {
-            new Teller(new JavaProcess(context, number, this::pickCoordinator), new UUID(0, number)).next();
+            new Teller(number).next();
         }
     }
 
@@ -97,12 +97,16 @@ public final class BankWorkload extends AbstractWorkload {
         private final UUID session;
         private long sequence;
 
-        Teller(JavaProcess client, UUID session) {
-            this.client = client;
-            this.session = session;
+        /** The node at which the reruns of a transfer keep their locks; null in the first run. */
+        private @Nullable NodeId lockHolder;
+
+        Teller(int number) {
+            this.client = new JavaProcess(context, number, () -> lockHolder != null ? lockHolder : pickCoordinator());
+            this.session = new UUID(0, number);
         }
 
         void next() {
+            lockHolder = null;
             client.schedule(random.nextLong(SECOND / 3), () -> {
                 if (world.nowNanos() >= endNanos) {
                     running--;
@@ -125,11 +129,13 @@ public final class BankWorkload extends AbstractWorkload {
         }
 
         private void transfer(Transfer transfer, int runs) {
-            Run run = new Run(client, pick(List.of(Consistency.ONE, Consistency.QUORUM)), outcome -> {
+            long lockId = runs == 1 ? ClientRequest.Commit.NO_LOCKS : 1 + transfers.indexOf(transfer);
+            Run run = new Run(client, pick(List.of(Consistency.ONE, Consistency.QUORUM)), lockId, outcome -> {
                 world.count("transfer runs: " + outcome);
                 transfer.outcome = outcome;
                 lastAcknowledged = outcome == Outcome.COMMITTED ? transfer : lastAcknowledged;
                 if (outcome == Outcome.CONFLICT && runs < MAX_RUNS) {
+                    lockHolder = runs == 1 ? pickCoordinator() : lockHolder;
                     transfer(transfer, runs + 1);
                 } else {
                     next();
@@ -167,8 +173,11 @@ public final class BankWorkload extends AbstractWorkload {
                         counted.stream().map(transfer -> new ClientRequest.Get(0, 0, 0, transfer.counter, null)))
                 .toList();
         List<Long> numbers = new ArrayList<>();
-        Run run =
-                new Run(client, level, outcome -> callback.accept(outcome == Outcome.COMMITTED ? numbers : List.of()));
+        Run run = new Run(
+                client,
+                level,
+                ClientRequest.Commit.NO_LOCKS,
+                outcome -> callback.accept(outcome == Outcome.COMMITTED ? numbers : List.of()));
         readFrom(run, reads, numbers);
     }
 
@@ -208,12 +217,14 @@ public final class BankWorkload extends AbstractWorkload {
     private final class Run {
         private final JavaProcess client;
         private final Consistency readLevel;
+        private final long lockId;
         private final Consumer<Outcome> onEnd;
         private final List<Step> steps = new ArrayList<>();
 
-        Run(JavaProcess client, Consistency readLevel, Consumer<Outcome> onEnd) {
+        Run(JavaProcess client, Consistency readLevel, long lockId, Consumer<Outcome> onEnd) {
             this.client = client;
             this.readLevel = readLevel;
+            this.lockId = lockId;
             this.onEnd = onEnd;
         }
 
@@ -228,7 +239,7 @@ public final class BankWorkload extends AbstractWorkload {
             List<OneKey> requests = Stream.concat(earlier, Stream.of(request)).toList();
             client.call(
                     (id, epoch, deadline, origin) ->
-                            new ClientRequest.Preview(id, epoch, deadline, requests, readLevel, 0, 0),
+                            new ClientRequest.Preview(id, epoch, deadline, requests, readLevel, lockId, 0),
                     (result, hasUnknownAttempt) -> {
                         if (result == null || result instanceof ClientReply.Failed) {
                             onEnd.accept(Outcome.FAILED);
@@ -241,8 +252,8 @@ public final class BankWorkload extends AbstractWorkload {
 
         void commit(@Nullable CommitId commitId) {
             client.call(
-                    (id, epoch, deadline, origin) ->
-                            new ClientRequest.Commit(id, epoch, deadline, steps, Consistency.SERIAL, commitId, origin),
+                    (id, epoch, deadline, origin) -> new ClientRequest.Commit(
+                            id, epoch, deadline, steps, Consistency.SERIAL, commitId, origin, lockId),
                     (result, hasUnknownAttempt) -> {
                         if (commitId != null
                                 && result instanceof ClientReply.Committed committed

@@ -1,6 +1,5 @@
 package io.murmur.client.internal.transaction;
 
-import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.ViewElement;
@@ -18,18 +17,10 @@ import org.jspecify.annotations.Nullable;
  * competes for the key, and the others wait in order of arrival. A conflict starts a queue, and transactions that read
  * the key join it until it is empty. A transaction is in at most one queue, so they cannot deadlock.
  *
- * <p>A client that has won a conflict gets its reply before the losers, and would keep winning. Its queue therefore
- * pauses for the duration of one run after such a commit, and regularly during a series of commits.
- *
- * <p>The queues only prevent starvation and wasted work. Isolation does not depend on them. Thread-safe.
+ * <p>The queues only save work, and keep the queues for locks on the nodes short. Isolation does not depend on them.
+ * Thread-safe.
  */
 final class ConflictQueues {
-
-    /** The number of commits without a conflict from one pause of a queue to the next. */
-    private static final int COMMITS_PER_PAUSE = 8;
-
-    /** A pause takes at most the timeout divided by this number. */
-    private static final int MAX_PAUSE_DIVISOR = 10;
 
     /**
      * The key or element on which transactions conflict.
@@ -51,16 +42,10 @@ final class ConflictQueues {
      * A position in a queue.
      *
      * @param outcomes counts the commits and conflicts of the queue's transactions
-     * @param series counts the queue's commits since its last conflict
      */
-    private record Place(Subject subject, CompletableFuture<Boolean> left, AtomicLong outcomes, AtomicLong series) {}
+    private record Place(Subject subject, CompletableFuture<Boolean> left, AtomicLong outcomes) {}
 
-    private final Clock clock;
     private final Map<Subject, Place> lastPlaces = new ConcurrentHashMap<>();
-
-    ConflictQueues(Clock clock) {
-        this.clock = clock;
-    }
 
     /** Returns the ticket of a new transaction, which waits in a queue until that stalls for the given time. */
     Ticket newTicket(long maxStallNanos) {
@@ -71,8 +56,6 @@ final class ConflictQueues {
     final class Ticket {
         private final long maxStallNanos;
         private @Nullable Place place;
-        private long runStartNanos;
-        private long pauseNanos;
 
         private Ticket(long maxStallNanos) {
             this.maxStallNanos = maxStallNanos;
@@ -99,14 +82,11 @@ final class ConflictQueues {
             @Nullable Place[] previous = {null};
             place = lastPlaces.compute(subject, (ignored, last) -> {
                 previous[0] = last;
-                return last == null
-                        ? new Place(subject, new CompletableFuture<>(), new AtomicLong(), new AtomicLong())
-                        : new Place(subject, new CompletableFuture<>(), last.outcomes(), last.series());
+                return new Place(subject, new CompletableFuture<>(), last == null ? new AtomicLong() : last.outcomes());
             });
             if (previous[0] != null) {
                 awaitLeaving(previous[0]);
             }
-            runStartNanos = clock.monotonicNanos();
         }
 
         private void awaitLeaving(Place previous) {
@@ -126,35 +106,17 @@ final class ConflictQueues {
          * Reports a commit or a conflict, either of which shows that the queue has not stalled. Waiters that gave up
          * during a series of conflicts would all compete for the key, and cause far more.
          */
-        void onOutcome(boolean isCommitted) {
-            if (place == null) {
-                return;
+        void onOutcome() {
+            if (place != null) {
+                place.outcomes().incrementAndGet();
             }
-            long now = clock.monotonicNanos();
-            place.outcomes().incrementAndGet();
-            if (!isCommitted) {
-                place.series().set(0);
-            } else if (place.series().getAndIncrement() % COMMITS_PER_PAUSE == 0) {
-                pauseNanos = Math.min(now - runStartNanos, maxStallNanos / MAX_PAUSE_DIVISOR);
-            }
-            runStartNanos = now;
         }
 
-        /** Passes the turn on, possibly after a pause. Does not block. */
+        /** Passes the turn on. */
         void leave() {
-            Place own = place;
-            if (own == null) {
-                return;
-            }
-            Runnable passOn = () -> {
-                lastPlaces.remove(own.subject(), own);
-                own.left().complete(true);
-            };
-            if (pauseNanos == 0) {
-                passOn.run();
-            } else {
-                CompletableFuture.delayedExecutor(pauseNanos, TimeUnit.NANOSECONDS, Runnable::run)
-                        .execute(passOn);
+            if (place != null) {
+                lastPlaces.remove(place.subject(), place);
+                place.left().complete(true);
             }
         }
     }

@@ -32,11 +32,13 @@ import io.murmur.protocol.ClientRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +89,12 @@ final class DefaultTransactionContext implements TransactionContext {
     }
 
     private void prefetch(InternalCache<?, ?> cache, List<Key> keys) {
+        if (requests.mayHoldLocks()) {
+            Iterator<CompletableFuture<ClientReply.Result>> reads =
+                    keys.stream().map(requests::get).toList().iterator();
+            keys.forEach(key -> log.addRead(key, Futures.await(reads.next())));
+            return;
+        }
         keys.forEach(requests::awaitTurn);
         BatchResult<Key, TypedValue> read =
                 Futures.await(cache.stored(RawCodec.ALL).getAll(keys, requests.readOptions()));

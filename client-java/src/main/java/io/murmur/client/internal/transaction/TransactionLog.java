@@ -1,6 +1,7 @@
 package io.murmur.client.internal.transaction;
 
 import io.murmur.client.internal.cache.CacheCodec;
+import io.murmur.client.internal.connection.Futures;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.AtomicOperation;
@@ -111,7 +112,8 @@ final class TransactionLog {
         add(copyOf(get(key)), result);
     }
 
-    private static OneKey get(Key key) {
+    /** Returns the operation that reads a key. */
+    static OneKey get(Key key) {
         return new ClientRequest.Get(0, 0, 0, key, null);
     }
 
@@ -135,7 +137,7 @@ final class TransactionLog {
         KeyLog log = logOf(request.key());
         requests.awaitTurn(request);
         Result result = request instanceof ClientRequest.Get && log.writes.isEmpty()
-                ? requests.get(request.key())
+                ? Futures.await(requests.get(request.key()))
                 : preview(request, log);
         add(request, result);
         return result;

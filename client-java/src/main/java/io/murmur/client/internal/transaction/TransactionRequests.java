@@ -5,6 +5,7 @@ import static io.murmur.client.internal.connection.CallOptions.EXPENSIVE_RETRY;
 import static io.murmur.client.internal.connection.CallOptions.READ;
 import static io.murmur.client.internal.connection.CallOptions.RETRY_UNTIL_DEADLINE;
 import static io.murmur.client.internal.connection.CallOptions.SHARE_COORDINATOR;
+import static io.murmur.client.internal.connection.CallOptions.URGENT;
 import static io.murmur.client.internal.connection.CallOptions.WRITE;
 
 import io.murmur.client.ConsistencyLevel;
@@ -13,20 +14,27 @@ import io.murmur.client.internal.cache.CacheCodec;
 import io.murmur.client.internal.cache.CacheRequests;
 import io.murmur.client.internal.connection.CallOptions;
 import io.murmur.client.internal.connection.Futures;
+import io.murmur.client.internal.connection.Link;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.ClientRequest.Commit;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.ClientRequest.OneKey;
 import io.murmur.protocol.ClientRequest.Step;
 import io.murmur.protocol.Failure;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of one transaction, and waits for their results. Not thread-safe. */
@@ -42,6 +50,11 @@ final class TransactionRequests {
 
     /** Reads need no serial level, because the commit checks their results. */
     private final Consistency readLevel;
+
+    private long lockId = Commit.NO_LOCKS;
+
+    /** The node that may hold locks for this transaction, or null if none does. */
+    private @Nullable Link lockHolder;
 
     /**
      * Creates the requests.
@@ -76,22 +89,40 @@ final class TransactionRequests {
         ticket.joinIfQueued(new ConflictQueues.Subject(key, null));
     }
 
-    Result get(Key key) {
+    /** Asks the nodes to keep the keys of the following commits locked after a conflict, if all of them can. */
+    void keepLocksAfterConflicts() {
+        Ring ring = requests.router().ring();
+        if (ring != null && ring.version() >= ClusterVersion.V6) {
+            lockId = UUID.randomUUID().getLeastSignificantBits();
+        }
+    }
+
+    /** Returns whether reads must use {@link #get} or {@link #preview}, which do not wait for the locks. */
+    boolean mayHoldLocks() {
+        return lockHolder != null;
+    }
+
+    /** Releases any locks with a commit that cannot conflict. Does not wait for it, because the locks also expire. */
+    void releaseLocks() {
+        if (mayHoldLocks()) {
+            Step read = new Step(TransactionLog.get(Objects.requireNonNull(ticket.key())), null);
+            requests.router().submit(commitCall(List.of(read), null));
+        }
+    }
+
+    CompletableFuture<Result> get(Key key) {
         PendingCall.RequestFactory get =
                 (id, epoch, deadline, origin) -> new ClientRequest.Get(id, epoch, deadline, key, readLevel);
-        return Futures.await(requests.send(requests.call(key, get, READ, options)));
+        return requests.send(
+                mayHoldLocks()
+                        ? previewCall(List.of(TransactionLog.get(key)), 0, 0)
+                        : requests.call(key, get, READ, options));
     }
 
     /** Returns the result of a {@link ClientRequest.Preview}, which is a failure if a view's operation is invalid. */
     Result preview(List<OneKey> operations, long copyId, int omittedWrites) {
         OneKey last = operations.get(operations.size() - 1);
-        PendingCall call = requests.call(
-                last.key(),
-                (id, epoch, deadline, origin) ->
-                        new ClientRequest.Preview(id, epoch, deadline, operations, readLevel, copyId, omittedWrites),
-                // One node keeps the copy, and caches the pages that the commit needs.
-                READ.with(SHARE_COORDINATOR).withIf(operations.size() > MAX_QUICK_OPERATIONS, BATCH),
-                options);
+        PendingCall call = previewCall(operations, copyId, omittedWrites);
         requests.router().submit(call);
         Result result = CacheCodec.one(Futures.await(call.reply())).result();
         boolean isInvalid = last instanceof ClientRequest.View
@@ -100,12 +131,39 @@ final class TransactionRequests {
         return isInvalid ? result : CacheCodec.succeeded(result, null, call);
     }
 
+    private PendingCall previewCall(List<OneKey> operations, long copyId, int omittedWrites) {
+        long sentCopyId = mayHoldLocks() ? lockId : copyId;
+        PendingCall call = requests.call(
+                operations.get(0).key(),
+                (id, epoch, deadline, origin) -> new ClientRequest.Preview(
+                        id, epoch, deadline, operations, readLevel, sentCopyId, omittedWrites),
+                // One node keeps the copy, and caches the pages that the commit needs.
+                READ.with(SHARE_COORDINATOR)
+                        .withIf(operations.size() > MAX_QUICK_OPERATIONS, BATCH)
+                        // Other writers are waiting, and getAll sends one request for each key.
+                        .withIf(mayHoldLocks(), URGENT),
+                options);
+        call.prefer(lockHolder);
+        return call;
+    }
+
     /**
-     * Sends a {@link ClientRequest.Commit} until it has an outcome or times out. Returns the operation that has
-     * conflicted, or null if there was no conflict.
+     * Sends a {@link Commit} until it has an outcome or times out. Returns the operation that has conflicted, or null
+     * if there was no conflict.
      */
     @Nullable
     OneKey commit(List<Step> steps, @Nullable CommitId commitId) {
+        PendingCall call = commitCall(steps, commitId);
+        OneKey conflicted = Futures.await(requests.send(call)) instanceof ClientReply.Conflict conflict
+                ? steps.get(conflict.step()).request()
+                : null;
+        lockHolder = conflicted != null && lockId != Commit.NO_LOCKS ? call.lastLink() : null;
+        return conflicted;
+    }
+
+    private PendingCall commitCall(List<Step> steps, @Nullable CommitId commitId) {
+        // Only the first attempt has the id, or several nodes could keep locks.
+        AtomicLong unsentLockId = new AtomicLong(lockId);
         Key shared = ticket.key() != null ? ticket.key() : firstViewKey(steps);
         CallOptions callOptions = EXPENSIVE_RETRY
                 .withIf(commitId != null, WRITE.with(RETRY_UNTIL_DEADLINE))
@@ -113,13 +171,12 @@ final class TransactionRequests {
                 .withIf(shared != null, SHARE_COORDINATOR);
         PendingCall call = requests.call(
                 shared != null ? shared : steps.get(0).request().key(),
-                (id, epoch, deadline, origin) ->
-                        new ClientRequest.Commit(id, epoch, deadline, steps, level, commitId, origin),
+                (id, epoch, deadline, origin) -> new Commit(
+                        id, epoch, deadline, steps, level, commitId, origin, unsentLockId.getAndSet(Commit.NO_LOCKS)),
                 callOptions,
                 options);
-        return Futures.await(requests.send(call)) instanceof ClientReply.Conflict conflict
-                ? steps.get(conflict.step()).request()
-                : null;
+        call.prefer(lockHolder);
+        return call;
     }
 
     private static @Nullable Key firstViewKey(List<Step> steps) {

@@ -27,22 +27,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the transactions of one client with optimistic concurrency control (decision 0070). The function fills a
  * {@link TransactionLog}. A node then repeats the logged operations in one atomic step, and stores their changes if
- * they have the same results. Otherwise the function runs again. Thread-safe.
+ * they have the same results. Otherwise the function runs again. After repeated conflicts, the node keeps the keys
+ * locked while it does. Thread-safe.
  */
 public final class TransactionRunner {
 
     /** The cache name for the observer. A transaction can use any caches. */
     private static final String ALL_CACHES = "*";
 
+    /** The number of runs before one that has locks. Locking earlier would keep more commits from sharing a batch. */
+    private static final int OPTIMISTIC_RUNS = 3;
+
     private final CacheRequests requests;
-    private final ConflictQueues queues;
+    private final ConflictQueues queues = new ConflictQueues();
 
     /** The last commit of each session that is not in use. Reusing sessions limits the records that nodes keep. */
     private final Deque<CommitId> idleSessions = new ConcurrentLinkedDeque<>();
 
     public TransactionRunner(Router router, Clock clock, Duration defaultTimeout, Consistency serialLevel) {
         this.requests = new CacheRequests(ALL_CACHES, router, clock, defaultTimeout, serialLevel);
-        this.queues = new ConflictQueues(clock);
     }
 
     /** Implements {@link io.murmur.client.MurmurClient#transactionResult(RequestOptions, Function)}. */
@@ -62,7 +65,7 @@ public final class TransactionRunner {
             throw e;
         } finally {
             requests.router().transactionGuard().exit();
-            runs.ticket.leave();
+            runs.end();
         }
     }
 
@@ -72,6 +75,9 @@ public final class TransactionRunner {
         private final ConflictQueues.Ticket ticket;
         private final TransactionRequests sender;
         private int conflicts;
+
+        /** All runs use one session, because its completion record is among the locked keys. */
+        private @Nullable CommitId lastCommit;
 
         /** The start of the second run, from which further conflicts count against the timeout. */
         private long rerunStartNanos;
@@ -104,6 +110,14 @@ public final class TransactionRunner {
             }
         }
 
+        void end() {
+            sender.releaseLocks();
+            ticket.leave();
+            if (lastCommit != null) {
+                idleSessions.addFirst(lastCommit);
+            }
+        }
+
         /** Returns whether a function has thrown an exception although it saw a consistent state. */
         private boolean isJustified(Throwable thrown, TransactionLog log) {
             try {
@@ -124,13 +138,14 @@ public final class TransactionRunner {
         }
 
         private boolean commit(TransactionLog log) {
-            CommitId last = idleSessions.pollFirst();
+            CommitId last = lastCommit != null ? lastCommit : idleSessions.pollFirst();
             CommitId id = last == null
                     ? new CommitId(UUID.randomUUID(), 0)
                     : new CommitId(last.session(), last.sequence() + 1);
-            OneKey conflict = sender.commit(log.steps(), id);
             // A failure discards the session, because another client's commit may block their shared completion record.
-            idleSessions.addFirst(id);
+            lastCommit = null;
+            OneKey conflict = sender.commit(log.steps(), id);
+            lastCommit = id;
             return isAccepted(conflict);
         }
 
@@ -139,7 +154,7 @@ public final class TransactionRunner {
          * which would favour the clients that have just won.
          */
         private boolean isAccepted(@Nullable OneKey conflict) {
-            ticket.onOutcome(conflict == null);
+            ticket.onOutcome();
             if (conflict == null) {
                 return true;
             }
@@ -147,7 +162,9 @@ public final class TransactionRunner {
             long now = requests.clock().monotonicNanos();
             if (++conflicts == 1) {
                 rerunStartNanos = now;
-            } else if (now - rerunStartNanos > timeoutNanos) {
+            } else if (conflicts == OPTIMISTIC_RUNS - 1) {
+                sender.keepLocksAfterConflicts();
+            } else if (conflicts > OPTIMISTIC_RUNS && now - rerunStartNanos > timeoutNanos) {
                 throw new RequestTimeoutException(
                         "timeout: the transaction had no effect, because other writers kept changing "
                                 + NameFormat.of(conflict.key()) + " (conflicts: " + conflicts

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.client.internal.transaction.ConflictQueues.Subject;
 import io.murmur.client.internal.transaction.ConflictQueues.Ticket;
 import io.murmur.model.Key;
-import io.murmur.transport.SystemClock;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ class ConflictQueuesTest {
     private static final Key KEY = Key.of("cache", "map");
     private static final Subject FIELD = new Subject(KEY, ByteBuffer.wrap(new byte[] {1}));
 
-    private final ConflictQueues queues = new ConflictQueues(new SystemClock());
+    private final ConflictQueues queues = new ConflictQueues();
     private final Ticket first = queues.newTicket(HOUR_NANOS);
 
     @Test
@@ -33,7 +32,6 @@ class ConflictQueuesTest {
             Thread.onSpinWait();
         }
         assertThat(reader.isAlive()).isTrue();
-        first.onOutcome(true);
         first.leave();
         reader.join();
 

@@ -30,4 +30,9 @@ public interface TransactionFunction<R> {
      * @return the result, which is never null; after an exception, the request fails without effect
      */
     CompletableFuture<R> run(TransactionView view);
+
+    /** Returns whether a run may wait for its client. Such a function shares its locks with no other request. */
+    default boolean isInteractive() {
+        return false;
+    }
 }

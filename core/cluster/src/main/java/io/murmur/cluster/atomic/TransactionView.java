@@ -2,6 +2,7 @@ package io.murmur.cluster.atomic;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -44,12 +45,13 @@ public interface TransactionView {
     boolean isLocked(Key key);
 
     /**
-     * Locks a key that this run has not used yet. This takes a round trip, but avoids a wrong guess. Do not use the
-     * view until the future completes, which it does on the coordinator's event loop.
+     * Locks keys whose values this run has not guessed. This takes a round trip, but avoids wrong guesses. Do not use
+     * the view until the future completes, which it does on the coordinator's event loop. An {@linkplain
+     * TransactionFunction#isInteractive interactive} run then continues at the current {@linkplain #wallMillis time}.
      *
      * @return a future that is cancelled if the transaction must restart; the run should then end
      */
-    CompletableFuture<Void> lock(Key key);
+    CompletableFuture<Void> lock(List<Key> keys);
 
     /** Returns how many earlier runs of this request were discarded because of a wrong guess. */
     int wrongRuns();

@@ -190,7 +190,7 @@ final class Messages {
                         : List.of();
             case "Heads.partitions", "CountKeys.partitions" -> partitions(1);
             case "Heads.kind" -> pick(List.of(KeyKind.ENTRY, KeyKind.SCRIPT));
-            case "Heads.cutoff" -> pick(List.of(0L, number()));
+            case "Heads.cutoff", "Commit.lockId" -> pick(List.of(0L, number()));
             case "HeadsReply.shard", "KeysCounted.shard" ->
                 pick(List.of(SyncReply.Shard.ONLY, new SyncReply.Shard(2, 3)));
             case "Commit.steps", "HeadsReply.cleared", "KeysCounted.live" ->

@@ -104,6 +104,17 @@ public final class CommitCodec {
         return new UUID(in.readLong(), in.readLong());
     }
 
+    static void writeLockId(WireWriter out, long lockId) {
+        if (lockId != Commit.NO_LOCKS) {
+            out.writeLong(lockId);
+        }
+    }
+
+    @Wire.Reader("lock id")
+    static long readLockId(WireReader in, int typeCode) {
+        return typeCode == Commit.TYPE ? Commit.NO_LOCKS : in.readLong();
+    }
+
     @Wire.Reader
     static Commit readCommit(
             long id,
@@ -112,10 +123,11 @@ public final class CommitCodec {
             List<Step> steps,
             Consistency level,
             @Nullable CommitId commitId,
-            @Nullable IdempotencyKey origin) {
+            @Nullable IdempotencyKey origin,
+            long lockId) {
         if (steps.isEmpty() || !level.isSerial() || (commitId != null && origin == null)) {
             throw new MalformedException("a commit needs a step, a serial level, and an origin if it has a commit id");
         }
-        return new Commit(id, epoch, deadlineNanos, steps, level, commitId, origin);
+        return new Commit(id, epoch, deadlineNanos, steps, level, commitId, origin, lockId);
     }
 }

@@ -3,10 +3,12 @@ package io.murmur.datatypes.operation;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.timing.WaitRecorder;
+import io.murmur.datatypes.operation.InteractiveTransaction.Call;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageStore;
 import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.datatypes.page.Workers;
+import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.ring.ClusterVersion;
@@ -22,9 +24,13 @@ import io.murmur.quorum.call.CallLimits;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +47,7 @@ public final class CommitCoordinator {
     private final QuorumSettings settings;
     private final CallLimits limits;
     private final PageStore store;
+    private final Map<Long, InteractiveTransaction.Pause> pauses = new ConcurrentHashMap<>();
 
     /** The time of this shard's first commit under cluster version 6. */
     private long upgradedMillis = Long.MAX_VALUE;
@@ -78,6 +85,12 @@ public final class CommitCoordinator {
                         record,
                         new StagedKey.Environment(settings, limits, executor, clock.wallMillis()),
                         executor::unpin));
+    }
+
+    /** Returns the value or tombstone of a key that is locked under a {@link Commit#lockId}, or null. Thread-safe. */
+    public @Nullable Cell lockedCell(long lockId, Key key) {
+        InteractiveTransaction.Pause pause = pauses.get(lockId);
+        return pause == null ? null : pause.cell(key);
     }
 
     /** Runs a view's union, intersection or difference of sets, like a commit of one step. */
@@ -119,7 +132,7 @@ public final class CommitCoordinator {
         Ring ring = rings.current();
         CommitId id = commit.commitId();
         IdempotencyKey origin = commit.origin();
-        CompletionRecord record = null;
+        CompletionRecord record;
         // Only a write needs a record, and a user who may only read must not be able to store one.
         if (id != null && origin != null && commit.requests().stream().anyMatch(ClientRequest.OneKey::isWrite)) {
             long excessMillis = origin.startMillis()
@@ -133,30 +146,44 @@ public final class CommitCoordinator {
                 upgradedMillis = clock.wallMillis();
             }
             record = CompletionRecord.of(commit, ring, localRegion.get(), upgradedMillis, settings.maxClockDrift());
+        } else {
+            record = null;
         }
-        AtomicExecutor executor = store.newOperation(loop, waits);
-        executor.runFor(new WaitingClient(commit.deadlineNanos()));
-        Task task = newTask.apply(record, executor);
+        Function<AtomicExecutor, Call> newCall = executor -> new Call(commit, newTask.apply(record, executor), reply);
+        InteractiveTransaction.Pause pause = pauses.get(commit.lockId());
+        if (pause == null || !pause.tryResume(newCall)) {
+            AtomicExecutor executor = store.newOperation(loop, waits);
+            start(newCall.apply(executor), executor, sinceNanos);
+        }
+    }
+
+    private void start(Call call, AtomicExecutor executor, long sinceNanos) {
+        Commit commit = call.commit();
+        InteractiveTransaction interactive = commit.lockId() == Commit.NO_LOCKS
+                ? null
+                : new InteractiveTransaction(loop, clock, executor, pauses, call, sinceNanos);
+        Consumer<Result> reply = interactive == null ? call.reply() : interactive::complete;
+        executor.runFor(new WaitingClient(interactive == null ? commit::deadlineNanos : interactive::deadlineNanos));
         executor.transact(
-                task.keys(),
+                call.task().keys(),
                 commit.level(),
                 sinceNanos,
                 commit.deadlineNanos(),
-                task,
+                interactive == null ? call.task() : interactive,
                 outcome -> reply.accept(ViewCoordinator.resultOf(outcome)));
     }
 
     /** A client whose commit may start at any time before its deadline, because its record detects a retry. */
     private final class WaitingClient implements AtomicExecutor.Caller {
-        private final long deadlineNanos;
+        private final LongSupplier deadlineNanos;
 
-        WaitingClient(long deadlineNanos) {
+        WaitingClient(LongSupplier deadlineNanos) {
             this.deadlineNanos = deadlineNanos;
         }
 
         @Override
         public boolean isClientWaiting() {
-            return deadlineNanos - clock.monotonicNanos() > 0;
+            return deadlineNanos.getAsLong() - clock.monotonicNanos() > 0;
         }
 
         /** A {@link CommitTask} works in short runs, so it needs no thread. The timer lets the loop poll its sockets. */

@@ -78,11 +78,16 @@ public final class PreviewCoordinator {
     /**
      * Runs a preview, and calls {@code reply} once.
      *
+     * @param locked the key's {@linkplain CommitCoordinator#lockedCell locked cell}, or null to read the key. A read
+     *     could wait for the lock
      * @param sinceNanos the arrival time of the request, on the monotonic clock
      */
-    public void coordinate(Preview preview, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
+    public void coordinate(
+            Preview preview, @Nullable Cell locked, long sinceNanos, WaitRecorder waits, Consumer<Result> reply) {
         Copy copy = remove(new CopyId(preview.copyId(), preview.key()));
-        if (preview.omittedWrites() == 0) {
+        if (preview.omittedWrites() == 0 && locked != null) {
+            new PendingPreview(preview, Cell.visible(locked, clock.wallMillis()), null, waits, reply).resume();
+        } else if (preview.omittedWrites() == 0) {
             ClientRequest.Get get = new ClientRequest.Get(
                     preview.id(), preview.epoch(), preview.deadlineNanos(), preview.key(), preview.level());
             reader.get(get, sinceNanos, waits, response -> {
@@ -183,11 +188,12 @@ public final class PreviewCoordinator {
         }
 
         private void keepCopy() {
-            if (preview.copyId() != 0) {
-                long writes = preview.requests().stream()
-                        .filter(ClientRequest.OneKey::isWrite)
-                        .count();
-                keep(new CopyId(preview.copyId(), preview.key()), staged, preview.omittedWrites() + (int) writes);
+            long writes = preview.omittedWrites()
+                    + preview.requests().stream()
+                            .filter(ClientRequest.OneKey::isWrite)
+                            .count();
+            if (preview.copyId() != 0 && writes > 0) {
+                keep(new CopyId(preview.copyId(), preview.key()), staged, (int) writes);
             }
         }
     }

@@ -380,6 +380,11 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             return rerun(view).exceptionally(thrown -> RunResult.of(PageException.unwrap(thrown)));
         }
 
+        @Override
+        public boolean isInteractive() {
+            return task.isInteractive();
+        }
+
         private CompletableFuture<Object> rerun(TransactionView view) {
             if (!isSlow) {
                 return runOnce(view);
@@ -415,7 +420,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                     isSlow |= ++fetches >= MAX_FETCHES_ON_LOOP;
                     yield onCallerLoop(() -> startWork(result)).thenCompose(done -> rerun(view));
                 }
-                case RunResult.NeedKey need -> view.lock(need.key()).thenCompose(done -> rerun(view));
+                case RunResult.NeedKey need -> view.lock(List.of(need.key())).thenCompose(done -> rerun(view));
+                case RunResult.Pause pause ->
+                    onCallerLoop(pause.work()).thenCompose(view::lock).thenCompose(done -> rerun(view));
                 default -> CompletableFuture.completedFuture(result);
             };
         }
@@ -423,7 +430,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
         private Cell read(TransactionView view, Key key) {
             if (view.wrongRuns() >= MAX_WRONG_RUNS
                     && !view.isLocked(key)
-                    && !operation.workers().awaitLock(() -> view.lock(key))) {
+                    && !operation.workers().awaitLock(() -> view.lock(List.of(key)))) {
                 throw new RunResult.NeedKey(key).toException();
             }
             Cell cell = view.get(key);
@@ -459,7 +466,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             return CompletableFuture.completedFuture(committed);
         }
 
-        private CompletableFuture<?> onCallerLoop(Supplier<CompletableFuture<?>> work) {
+        private <T> CompletableFuture<T> onCallerLoop(Supplier<CompletableFuture<T>> work) {
             return CompletableFuture.supplyAsync(work, operation.loop()).thenCompose(started -> started);
         }
     }

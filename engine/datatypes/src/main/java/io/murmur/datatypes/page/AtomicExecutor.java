@@ -189,7 +189,7 @@ public final class AtomicExecutor implements PageSource {
             long deadlineNanos,
             TransactionRun.Task<R> task,
             Consumer<CasOutcome<R>> callback) {
-        if (keys.size() == 1) {
+        if (keys.size() == 1 && !task.isInteractive()) {
             Key key = keys.getFirst();
             update(key, level, sinceNanos, deadlineNanos, null, new OneKeyTask<>(key, task), callback);
         } else {

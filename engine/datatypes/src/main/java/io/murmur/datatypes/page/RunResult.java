@@ -2,6 +2,7 @@ package io.murmur.datatypes.page;
 
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Key;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -16,6 +17,12 @@ public sealed interface RunResult {
 
     /** Repeats the run when a key is locked. */
     record NeedKey(Key key) implements RunResult {}
+
+    /**
+     * Starts {@code work} on the caller's event loop while the keys stay locked, and repeats the run when the keys that
+     * it returns are locked too. Only for an {@linkplain TransactionRun.Task#isInteractive interactive} task.
+     */
+    record Pause(Supplier<CompletableFuture<List<Key>>> work) implements RunResult {}
 
     /** Repeats the run on a worker thread. */
     record NeedWorker() implements RunResult {}

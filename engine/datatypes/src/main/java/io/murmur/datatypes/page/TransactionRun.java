@@ -42,6 +42,11 @@ public final class TransactionRun {
     public interface Task<R> {
         /** Runs the function once. Its writes commit if it returns; for an exception, see {@link RunResult#of}. */
         R run(TransactionRun run);
+
+        /** See {@link TransactionFunction#isInteractive}. */
+        default boolean isInteractive() {
+            return false;
+        }
     }
 
     private record Usage(@Nullable Cell read, @Nullable Cell written, boolean keepsTags) {
