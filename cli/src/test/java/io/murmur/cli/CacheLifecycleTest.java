@@ -248,8 +248,24 @@ class CacheLifecycleTest {
             assertThat(client.run("MGET session:42 user:42"))
                     .contains("keys of the caches 'session' and 'default' in one command");
 
+            String append = "for _, key in ipairs(ARGV) do redis.call('APPEND', key, 'v') end";
+            client.call("EVAL", append, "0", "session:1", "user:1");
+            client.call("EVAL", append, "1", "session:1", "session:1", "user:1");
+            client.run("SELECT 1");
+            client.run("MULTI");
+            client.run("SELECT 0");
+            client.call("EVAL", append, "1", "few:1", "session:1", "user:1");
+            client.run("EXEC");
+            assertThat(client.run("GET session:1")).isEqualTo("\"vvv\"");
+            assertThat(client.run("GET user:1")).isEqualTo("\"vvv\"");
+            assertThat(client.run("TTL session:1")).isBetween("1790", "1800");
+            client.run("RPUSH names session:1");
+            assertThat(client.run("SORT names BY nosort GET *")).contains("'default' and 'session' in one command");
+
             assertThat(client.run("SELECT few")).isEqualTo("OK");
             assertThat(client.run("EXISTS session:42")).isEqualTo("0");
+            assertThat(client.execute("EVAL", "return redis.call('EXISTS', 'session:42')", "0"))
+                    .isEqualTo("0");
         }
     }
 

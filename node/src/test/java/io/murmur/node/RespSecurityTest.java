@@ -180,6 +180,10 @@ class RespSecurityTest {
         assertThat(client.run("GET a")).isEqualTo("nil");
         assertThat(client.run("GET orders:1")).startsWith("(error) NOPERM ").contains("cache 'orders'");
         assertThat(client.run("KEYS orders:*")).startsWith("(error) NOPERM ");
+        assertThat(client.execute("EVAL_RO", "return redis.call('GET', 'orders:1')", "0"))
+                .contains("cache 'orders'");
+        assertThat(client.execute("EVAL_RO", "return redis.acl_check_cmd('GET', 'orders:1')", "0"))
+                .isEqualTo("nil");
     }
 
     @Test

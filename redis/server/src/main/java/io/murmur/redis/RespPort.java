@@ -139,7 +139,7 @@ public final class RespPort implements RespServer.Host {
         this.node = backend.node();
         this.channels = channels;
         this.keyspace = new ClusterKeyspace(backend.data(), node, new KeyspaceNotifier(channels::publish));
-        Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase, this::route);
+        Databases databases = new Databases(node.caches(), backend.cluster()::createDatabase);
         this.keys = new CallKeyspace(keyspace, databases);
         this.scripts = new ScriptCommands(keys, backend, settings.heapBytes());
         this.commands = createCommands(databases, security, new CommandAudit(auditLog));
@@ -341,11 +341,7 @@ public final class RespPort implements RespServer.Host {
     }
 
     @Override
-    public CacheSettings cacheOf(ClientSession session, byte[] key) {
-        return route(session.cache(), key);
-    }
-
-    private CacheSettings route(CacheSettings selected, byte[] key) {
+    public CacheSettings cacheOf(CacheSettings selected, byte[] key) {
         CacheSettings named = settings.routesByPrefix()
                         && selected.name().equals(settings.cache().name())
                 ? byPrefix(key)
@@ -404,7 +400,7 @@ public final class RespPort implements RespServer.Host {
 
     @Override
     public void prefetch(ClientSession session, List<byte[]> keys) {
-        keyspace.prefetch(session, keys, key -> cacheOf(session, key).name());
+        keyspace.prefetch(session, keys, key -> cacheOf(session.cache(), key).name());
     }
 
     // ---- the cluster

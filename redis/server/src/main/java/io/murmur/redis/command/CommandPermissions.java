@@ -6,7 +6,6 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.AccessDenial.Reason;
-import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.security.Permission;
 import io.murmur.security.User;
@@ -22,8 +21,8 @@ public final class CommandPermissions {
     /** Finds the cache that a key belongs to. */
     public interface CacheLookup {
 
-        /** Returns the cache of {@code key} when {@code session} uses it. Thread-safe. */
-        CacheSettings cacheOf(ClientSession session, byte[] key);
+        /** Returns the cache of {@code key} for a connection that has selected a cache. Thread-safe. */
+        CacheSettings cacheOf(CacheSettings selected, byte[] key);
     }
 
     private CommandPermissions() {}
@@ -108,28 +107,35 @@ public final class CommandPermissions {
     }
 
     /**
-     * Returns the cache that contains the command's keys, or the session's cache if the command has no keys.
+     * Returns the cache that contains the command's keys, or the selected cache if the command has no keys.
      *
      * @throws CommandException if the keys belong to different caches
      */
     public static CacheSettings cache(
-            CacheLookup caches, ClientSession session, Command command, CommandRequest request) {
-        return cache(caches, session, command, request, command.keys().of(request));
+            CacheLookup caches, CacheSettings selected, Command command, CommandRequest request) {
+        return cache(caches, selected, command, request, command.keys().of(request));
     }
 
     public static CacheSettings cache(
-            CacheLookup caches, ClientSession session, Command command, CommandRequest request, List<byte[]> keys) {
+            CacheLookup caches, CacheSettings selected, Command command, CommandRequest request, List<byte[]> keys) {
         CacheSettings commonCache = null;
         for (byte[] key :
                 keys.isEmpty() ? pattern(command, request) : command.keys().withPatterns(keys, request)) {
-            CacheSettings cache = caches.cacheOf(session, key);
-            if (commonCache != null && !commonCache.name().equals(cache.name())) {
-                throw new CommandException("ERR keys of the caches '" + commonCache.name() + "' and '" + cache.name()
-                        + "' in one command; send a command for each cache");
+            CacheSettings cache = caches.cacheOf(selected, key);
+            if (commonCache != null) {
+                checkSameCache(commonCache, cache);
             }
             commonCache = cache;
         }
-        return commonCache == null ? session.cache() : commonCache;
+        return commonCache == null ? selected : commonCache;
+    }
+
+    /** Throws a {@link CommandException} if two keys of one command belong to different caches. */
+    public static void checkSameCache(CacheSettings first, CacheSettings second) {
+        if (!first.name().equals(second.name())) {
+            throw new CommandException("ERR keys of the caches '" + first.name() + "' and '" + second.name()
+                    + "' in one command; send a command for each cache");
+        }
     }
 
     /** Returns the key pattern of KEYS or SCAN, if any. Its prefix selects a cache just as a key's prefix does. */

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -27,22 +26,16 @@ public final class Databases {
 
     private final Caches caches;
     private final Function<String, CompletableFuture<Optional<String>>> creator;
-    private final BiFunction<CacheSettings, byte[], CacheSettings> router;
     private final Map<String, CompletableFuture<Optional<String>>> creations = new ConcurrentHashMap<>();
 
     /**
      * Creates the mapping from database numbers to caches.
      *
      * @param creator creates the cache of a database; see {@link io.murmur.redis.backend.ClusterBackend#createDatabase}
-     * @param router returns the cache of a key for a connection that has selected the given cache
      */
-    public Databases(
-            Caches caches,
-            Function<String, CompletableFuture<Optional<String>>> creator,
-            BiFunction<CacheSettings, byte[], CacheSettings> router) {
+    public Databases(Caches caches, Function<String, CompletableFuture<Optional<String>>> creator) {
         this.caches = caches;
         this.creator = creator;
-        this.router = router;
     }
 
     /**
@@ -72,7 +65,8 @@ public final class Databases {
         if (isCurrent(call, index)) {
             return call.cache();
         }
-        CacheSettings cache = router.apply(get(call.session().cache(), index), key);
+        CacheSettings cache =
+                call.session().connection().cacheOf(get(call.session().cache(), index), key);
         User user = call.session().user();
         if (user != null && !user.hasPermission(Permission.WRITE, cache.name(), key)) {
             throw call.deny(AccessDenial.of(Reason.KEY, call.request().name(), cache.name(), user, key));

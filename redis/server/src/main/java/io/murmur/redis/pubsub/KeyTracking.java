@@ -2,7 +2,6 @@ package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
@@ -28,7 +27,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +57,6 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     private final ChangeBackend tracker;
     private final Clients clients;
-    private final BiFunction<ClientSession, byte[], CacheSettings> cacheOf;
     private final AtomicLong lastRegistrationId = new AtomicLong();
     private final Map<Long, Registration> registrations = new ConcurrentHashMap<>();
 
@@ -130,18 +127,12 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     /**
      * Creates an empty table.
      *
-     * @param cacheOf returns the cache that stores a session's key
      * @param maxBytes the memory above which keys are invalidated as if they had changed
      */
-    public KeyTracking(
-            ChangeBackend tracker,
-            Clients clients,
-            BiFunction<ClientSession, byte[], CacheSettings> cacheOf,
-            long maxBytes) {
+    public KeyTracking(ChangeBackend tracker, Clients clients, long maxBytes) {
         this.maxTableBytes = maxBytes / 2;
         this.tracker = tracker;
         this.clients = clients;
-        this.cacheOf = cacheOf;
     }
 
     // ---- registration of connections and keys
@@ -165,7 +156,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             broadcasts.add(registration);
         }
         Set<String> names = new LinkedHashSet<>(List.of(session.cache().name()));
-        prefixes.forEach(prefix -> names.add(cacheOf.apply(session, prefix).name()));
+        prefixes.forEach(prefix ->
+                names.add(session.connection().cacheOf(session.cache(), prefix).name()));
         names.forEach(session.tracking()::trackCache);
         track(registration, names.iterator(), () -> {
             registration.prefixes = prefixes;

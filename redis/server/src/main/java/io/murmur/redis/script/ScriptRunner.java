@@ -113,7 +113,9 @@ final class ScriptRunner {
         @Override
         public Reply isPermitted(CommandRequest request) {
             try {
-                return parent.session().connection().denial(request, parent.cache()) == null ? Reply.ONE : Reply.ZERO;
+                return parent.session().connection().isPermitted(request, parent.selectedCache())
+                        ? Reply.ONE
+                        : Reply.ZERO;
             } catch (CommandException e) {
                 return Reply.error("ERR Invalid command passed to redis.acl_check_cmd()");
             }
@@ -135,7 +137,7 @@ final class ScriptRunner {
         ClientSession session = call.session();
         ResolvedCommand command;
         try {
-            command = session.connection().resolve(request, call.cache());
+            command = session.connection().resolve(request, call.selectedCache());
         } catch (CommandException e) {
             String text = String.valueOf(e.getMessage());
             return text.startsWith("ERR unknown command")

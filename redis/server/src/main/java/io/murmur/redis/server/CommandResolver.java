@@ -65,7 +65,8 @@ final class CommandResolver {
             checkFlatArguments(inner);
         }
         List<byte[]> keys = command.keys().of(inner);
-        CacheSettings cache = CommandPermissions.cache(server.host(), session, command, inner, keys);
+        CacheSettings selected = session.cache();
+        CacheSettings cache = CommandPermissions.cache(server.host(), selected, command, inner, keys);
         checkPermissions(command, inner, cache, false);
         if (session.protocol() == 2) {
             session.subscriptions().check(command);
@@ -87,7 +88,7 @@ final class CommandResolver {
         for (int i = 0; i < hashes.length; i++) {
             hashes[i] = Arrays.hashCode(keys.get(i));
         }
-        return new ResolvedCommand(command, inner, levels, cache, hashes);
+        return new ResolvedCommand(command, inner, levels, selected, cache, hashes, command.handler());
     }
 
     private static void checkFlatArguments(CommandRequest request) {
@@ -117,10 +118,17 @@ final class CommandResolver {
     }
 
     /** Resolves a command issued by a script; see {@link ClientSession.Connection#resolve}. */
-    ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {
+    ResolvedCommand resolve(CommandRequest request, CacheSettings selected) {
         Command command = command(request);
+        CacheSettings cache = CommandPermissions.cache(server.host(), selected, command, request);
         checkPermissions(command, request, cache, true);
-        return new ResolvedCommand(command, request, session.levels(), cache, new int[0]);
+        return new ResolvedCommand(command, request, session.levels(), selected, cache, new int[0], command.handler());
+    }
+
+    /** Implements {@link ClientSession.Connection#isPermitted}. */
+    boolean isPermitted(CommandRequest request, CacheSettings selected) {
+        Command command = server.commands().of(request);
+        return denial(command, request, CommandPermissions.cache(server.host(), selected, command, request)) == null;
     }
 
     private Command command(CommandRequest request) {

@@ -709,8 +709,18 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
-    public ResolvedCommand resolve(CommandRequest request, CacheSettings cache) {
-        return resolver.resolve(request, cache);
+    public ResolvedCommand resolve(CommandRequest request, CacheSettings selected) {
+        return resolver.resolve(request, selected);
+    }
+
+    @Override
+    public boolean isPermitted(CommandRequest request, CacheSettings selected) {
+        return resolver.isPermitted(request, selected);
+    }
+
+    @Override
+    public CacheSettings cacheOf(CacheSettings selected, byte[] key) {
+        return server.host().cacheOf(selected, key);
     }
 
     @Override

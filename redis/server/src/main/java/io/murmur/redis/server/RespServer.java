@@ -115,8 +115,8 @@ public final class RespServer implements Clients {
         Levels levels();
 
         @Override
-        default CacheSettings cacheOf(ClientSession session, byte[] key) {
-            return session.cache();
+        default CacheSettings cacheOf(CacheSettings selected, byte[] key) {
+            return selected;
         }
 
         /** Returns the hot-key sketch of the calling thread, which must be the event loop of a connection. */
@@ -215,8 +215,7 @@ public final class RespServer implements Clients {
         this.pipelineBudget = new PipelineBudget(HeapShare.PIPELINES.of(host.heapBytes()));
         this.transactionBudget = new QueuedTransaction.QueueBudget(HeapShare.QUEUED_COMMANDS.of(host.heapBytes()));
         this.pauseDetector = pauseDetector;
-        this.tracking =
-                new KeyTracking(host.tracker(), this, host::cacheOf, HeapShare.TRACKED_KEYS.of(host.heapBytes()));
+        this.tracking = new KeyTracking(host.tracker(), this, HeapShare.TRACKED_KEYS.of(host.heapBytes()));
     }
 
     /**

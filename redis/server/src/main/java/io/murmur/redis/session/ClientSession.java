@@ -104,10 +104,20 @@ public final class ClientSession {
         /**
          * Resolves a command issued by a script, and checks the user's permissions.
          *
-         * @param cache the cache of the script's keys
+         * @param selected the script's {@linkplain CommandCall#selectedCache selected cache}
          * @throws CommandException if the command is invalid or not permitted
          */
-        ResolvedCommand resolve(CommandRequest request, CacheSettings cache);
+        ResolvedCommand resolve(CommandRequest request, CacheSettings selected);
+
+        /**
+         * Returns whether {@link #resolve} would permit a command, without recording a denial. Thread-safe.
+         *
+         * @throws CommandException if the command is invalid
+         */
+        boolean isPermitted(CommandRequest request, CacheSettings selected);
+
+        /** Returns the cache that stores a key: the selected one, unless its prefix names another. Thread-safe. */
+        CacheSettings cacheOf(CacheSettings selected, byte[] key);
 
         /**
          * Returns why the user may not run a command now, or null if it is permitted. Thread-safe.

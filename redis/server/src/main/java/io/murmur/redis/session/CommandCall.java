@@ -43,6 +43,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     private final @Nullable StagingArea staged;
     private @Nullable Consumer<Reply> callback;
     private @Nullable PageSource pages;
+    private CacheSettings selectedCache;
     private KeyKind keyKind;
     private WaitRecorder waits;
     private boolean isFromScript;
@@ -62,6 +63,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     public CommandCall(ResolvedCommand command, ClientSession session, Consumer<Reply> callback) {
         this(command.request(), session, command.levels(), command.cache(), null, null, callback);
+        this.selectedCache = command.selectedCache();
     }
 
     private CommandCall(
@@ -77,6 +79,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
         this.levels = levels;
         this.cache = cache;
         this.parent = parent;
+        this.selectedCache = parent == null ? cache : parent.selectedCache();
         this.keyKind = parent == null ? KeyKind.ENTRY : parent.keyKind();
         this.waits = parent == null ? WaitRecorder.NONE : parent.waits();
         this.staged = staged;
@@ -99,6 +102,14 @@ public final class CommandCall implements AtomicExecutor.Caller {
     /** Returns the cache that stores the command's keys. */
     public CacheSettings cache() {
         return cache;
+    }
+
+    /**
+     * Returns the cache that was selected when the command was received or queued. It differs from {@link #cache} if
+     * the prefix of the command's keys names another cache.
+     */
+    public CacheSettings selectedCache() {
+        return selectedCache;
     }
 
     /** Returns the kind of the keys that this execution reads and writes. */
@@ -144,6 +155,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
     Reply runStaged(StagingArea area, Command.Handler handler, boolean isForScript) {
         Reply[] holder = {null};
         CommandCall inner = new CommandCall(request, session, levels, cache, null, area, reply -> holder[0] = reply);
+        inner.selectedCache = selectedCache;
         inner.isFromScript = isForScript;
         handler.run(inner);
         area.awaitListings();

@@ -11,6 +11,7 @@ import java.util.function.Function;
 /**
  * A validated request that is ready to run or to be queued in a transaction.
  *
+ * @param selectedCache see {@link CommandCall#selectedCache}
  * @param cache the cache that stores the keys
  * @param keyHashes the hashes of the keys; empty if the command may access any key
  * @param handler the command's handler, unless the user has {@linkplain #recheckPermissions lost the permission}
@@ -19,13 +20,14 @@ public record ResolvedCommand(
         Command command,
         CommandRequest request,
         Levels levels,
+        CacheSettings selectedCache,
         CacheSettings cache,
         int[] keyHashes,
         Command.Handler handler) {
 
     public ResolvedCommand(
             Command command, CommandRequest request, Levels levels, CacheSettings cache, int[] keyHashes) {
-        this(command, request, levels, cache, keyHashes, command.handler());
+        this(command, request, levels, cache, cache, keyHashes, command.handler());
     }
 
     /** Returns whether the command must not run concurrently with other commands of its connection. */
@@ -53,7 +55,8 @@ public record ResolvedCommand(
             return this;
         }
         session.connection().deny(denial, false);
-        return new ResolvedCommand(command, request, levels, cache, keyHashes, call -> call.fail(error.apply(denial)));
+        return new ResolvedCommand(
+                command, request, levels, selectedCache, cache, keyHashes, call -> call.fail(error.apply(denial)));
     }
 
     /** Runs the command on behalf of an enclosing command, and records it in the statistics. */

@@ -34,8 +34,7 @@ class DatabasesTest {
     private final List<Reply> replies = new ArrayList<>();
     private final Databases databases = new Databases(
             Caches.of(Map.of("shop", PARENT, "shop.db1", FIRST)),
-            name -> CompletableFuture.completedFuture(Optional.of("no majority")),
-            (selected, key) -> selected);
+            name -> CompletableFuture.completedFuture(Optional.of("no majority")));
 
     private CommandCall call() {
         return new CommandCall(new CommandRequest(new byte[][] {{'x'}}), session, Levels.CACHE_DEFAULTS, replies::add);

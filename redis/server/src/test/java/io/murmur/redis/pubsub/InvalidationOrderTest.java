@@ -44,7 +44,6 @@ class InvalidationOrderTest {
             Reflection.newProxy(
                     Clients.class,
                     (proxy, method, arguments) -> clients.get(((Long) arguments[0]).intValue() - 1).session),
-            (session, key) -> CACHE,
             100_000);
     private final Client reader = new Client();
     private final Client writer = new Client();

@@ -87,12 +87,9 @@ class CommandBatcherTest {
             .connection(channel, false, channel.eventLoop().ticker()::nanoTime);
 
     private static Databases databases() {
-        return new Databases(
-                Caches.of(Map.of("default", CacheSettings.named("default"))),
-                name -> {
-                    throw new AssertionError("there is only one database");
-                },
-                (selected, key) -> selected);
+        return new Databases(Caches.of(Map.of("default", CacheSettings.named("default"))), name -> {
+            throw new AssertionError("there is only one database");
+        });
     }
 
     private Commands commands() {

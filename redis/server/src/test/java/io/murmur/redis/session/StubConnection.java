@@ -71,6 +71,16 @@ public class StubConnection implements ClientSession.Connection {
     }
 
     @Override
+    public boolean isPermitted(CommandRequest request, CacheSettings selected) {
+        return denial(request, selected) == null;
+    }
+
+    @Override
+    public CacheSettings cacheOf(CacheSettings selected, byte[] key) {
+        return selected;
+    }
+
+    @Override
     public @Nullable AccessDenial denial(CommandRequest request, CacheSettings cache) {
         return null;
     }

@@ -215,7 +215,7 @@ public final class AclCommands implements CommandGroup {
             throw new CommandException("ERR Command '" + inner.truncated(0) + "' not found");
         }
         Command command = commands.get().of(inner);
-        String cache = CommandPermissions.cache(cacheLookup, call.session(), command, inner)
+        String cache = CommandPermissions.cache(cacheLookup, call.selectedCache(), command, inner)
                 .name();
         AccessDenial denial = user == null ? null : CommandPermissions.denial(command, inner, user, cache);
         call.reply(denial == null ? Reply.OK : Reply.bulk(denial.explanation()));

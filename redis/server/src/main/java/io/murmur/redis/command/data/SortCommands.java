@@ -14,6 +14,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
+import io.murmur.redis.command.CommandPermissions;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.Reply;
@@ -176,6 +177,11 @@ public final class SortCommands implements CommandGroup {
         elements.forEach(element -> patterns.stream()
                 .filter(pattern -> pattern.hasKey(element))
                 .forEach(pattern -> keys.add(pattern.key(element))));
+        // An element can supply the prefix of a key.
+        for (byte[] key : keys) {
+            CommandPermissions.checkSameCache(
+                    call.cache(), call.session().connection().cacheOf(call.selectedCache(), key));
+        }
         keyspace.readAll(
                 call,
                 keys,

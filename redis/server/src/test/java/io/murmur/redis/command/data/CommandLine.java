@@ -79,12 +79,9 @@ public final class CommandLine {
 
     private CommandLine(InMemoryKeyspace keyspace, CacheSettings cache, int maxBytes) {
         this.keyspace = keyspace;
-        Databases databases = new Databases(
-                Caches.of(Map.of(cache.name(), cache)),
-                name -> {
-                    throw new AssertionError("HeldKeyspace has only one database");
-                },
-                (selected, key) -> selected);
+        Databases databases = new Databases(Caches.of(Map.of(cache.name(), cache)), name -> {
+            throw new AssertionError("HeldKeyspace has only one database");
+        });
         Keyspace keys = new CallKeyspace(keyspace, databases);
         CommandHandlers handlers = new CommandHandlers();
         handlers.addAll(List.of(

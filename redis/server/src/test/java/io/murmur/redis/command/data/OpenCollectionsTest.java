@@ -102,12 +102,9 @@ final class OpenCollectionsTest {
     @ValueSource(booleans = {false, true})
     void commandThatFailsMidwayHasNoEffect(boolean isLast) {
         CacheSettings cache = CacheSettings.named("test");
-        Databases databases = new Databases(
-                Caches.of(Map.of(cache.name(), cache)),
-                name -> {
-                    throw new AssertionError("there is only one database");
-                },
-                (selected, key) -> selected);
+        Databases databases = new Databases(Caches.of(Map.of(cache.name(), cache)), name -> {
+            throw new AssertionError("there is only one database");
+        });
         CollectionAccessor<ElementList> lists =
                 new CollectionAccessor<>(new CallKeyspace(line.keyspace, databases), ElementList::of);
         ClientSession session = new ClientSession(1, new EmbeddedChannel().eventLoop(), cache, new StubConnection());
