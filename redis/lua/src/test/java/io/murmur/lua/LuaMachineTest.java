@@ -36,6 +36,12 @@ class LuaMachineTest {
             return cjson.encode({1, 'two', {three = 3}})       | [1,"two",{"three":3}]
             return cjson.decode('{"a":[1,2.5]}').a[2]          | 2.5
             return struct.unpack('>I4', struct.pack('>I4', 7)) | 7
+            return string.format('%d', 1798796276773)          | 1798796276773
+            return string.format('%x', -1)                     | ffffffffffffffff
+            return struct.size('L')                            | 8
+            return struct.unpack('I8', struct.pack('L', 2^40)) | 1099511627776
+            return tonumber('1ffffffff', 16)                   | 8589934591
+            return ('abc'):sub(2, 2^53)                        | bc
             return bit.band(255, 12)                           | 12
             return select(2, pcall(unpack, {}, 0, 2147483647)) | too many results to unpack
             return cmsgpack.unpack(cmsgpack.pack({9}))[1]      | 9

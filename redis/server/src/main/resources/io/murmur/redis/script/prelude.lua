@@ -8,6 +8,10 @@ local error, pairs, pcall, rawget, select = error, pairs, pcall, rawget, select
 local tonumber, tostring, type = tonumber, tostring, type
 local concat = table.concat
 
+local function is(kind, value)
+  return type(value) == kind or (kind == 'string' and type(value) == 'number')
+end
+
 -- Reports the line at which a script failed, and returns the error message. Without the debug library, only error() reveals lines.
 local function on_error(failure)
   for level = 3, 8 do
@@ -40,8 +44,9 @@ redis = {
 function redis.error_reply(text)
   if type(text) ~= 'string' then return {err = 'ERR wrong number or type of arguments'} end
   -- In a message of several words, the first word is the error code.
-  local code = text:find(' ', 1, true) and '' or 'ERR '
-  return {err = code .. text:gsub('^-', ''):gsub('[\r\n]', ' ')}
+  text = text:gsub('^-', '')
+  local code, message = text:match('^([^ ]* )[\r\n]*(.-)[\r\n]*$')
+  return {err = code and code .. message or 'ERR ' .. text}
 end
 
 function redis.status_reply(text)
@@ -51,19 +56,25 @@ end
 
 function redis.sha1hex(...)
   if select('#', ...) ~= 1 then error({err = 'ERR wrong number of arguments'}, 0) end
-  return host_sha1hex(tostring((...)))
+  return host_sha1hex(is('string', ...) and ... or '')
 end
 
 function redis.log(level, ...)
   if select('#', ...) == 0 then error({err = 'ERR redis.log() requires two arguments or more.'}, 0) end
-  if type(level) ~= 'number' then error({err = 'ERR First argument must be a number (log level).'}, 0) end
+  level = tonumber(level)
+  if not level then error({err = 'ERR First argument must be a number (log level).'}, 0) end
   if level < 0 or level > 3 then error({err = 'ERR Invalid debug level.'}, 0) end
-  host_log(level, concat({...}, ' '))
+  local words = {}
+  for i = 1, select('#', ...) do
+    if is('string', select(i, ...)) then words[#words + 1] = select(i, ...) end
+  end
+  host_log(level, concat(words, ' '))
 end
 
 function redis.acl_check_cmd(...) return host_is_permitted(...) == 1 end
 
 function redis.setresp(version)
+  version = tonumber(version)
   if version ~= 2 and version ~= 3 then error({err = 'ERR RESP version must be 2 or 3.'}, 0) end
   host_setresp(version)
 end
@@ -74,9 +85,15 @@ function redis.replicate_commands() return true end
 function redis.breakpoint() return false end
 function redis.debug() end
 
+-- Ignores the options that would affect later scripts, and returns their usual results.
+local collect, ignored_options = collectgarbage, {stop = 0, setpause = 200, setstepmul = 200}
+function collectgarbage(option, size)
+  return ignored_options[option and tostring(option):match('^%a*')] or collect(option, size)
+end
+
 server = redis
 os = {clock = host_clock}
-print, dofile, loadfile, newproxy, collectgarbage, module, require, package = nil
+print, dofile, loadfile, newproxy, module, require, package = nil
 getfenv, setfenv = nil
 
 -- The globals table is emptied. Lookups go to a second table, which is swapped while library code runs.
@@ -112,10 +129,6 @@ local function names_of_library(register_function)
 end
 
 local function refuse(text) error({err = 'ERR ' .. text}, 0) end
-
-local function is(kind, value)
-  return type(value) == kind or (kind == 'string' and type(value) == 'number')
-end
 
 local kinds = {function_name = 'string', callback = 'function', description = 'string', flags = 'table'}
 

@@ -43,6 +43,10 @@ class DifferentialTest {
     /** {@code OBJECT} reports internals, and {@code CLUSTERSCAN} needs a Valkey in cluster mode. */
     private static final Set<String> EXCLUDED = Set.of("OBJECT", "CLUSTERSCAN");
 
+    /** These functions measure the server, or always fail when {@code pcall} calls them directly. */
+    private static final Set<String> EXCLUDED_LUA =
+            Set.of("gcinfo", "os.clock", "error", "coroutine.yield", "table.setn");
+
     private final Map<String, String> lastState = new HashMap<>();
     private final Set<String> succeeded = new TreeSet<>();
     private final Map<String, String> shortestExampleByKind = new TreeMap<>();
@@ -68,6 +72,40 @@ class DifferentialTest {
     @Test
     void largeCollectionsMatch(@TempDir Path folder) throws IOException {
         compareWithTinyPages(folder, SEED, Integer.getInteger("steps", 3000));
+    }
+
+    @Test
+    void luaFunctionsMatchValkey(@TempDir Path folder) throws IOException {
+        String script = Files.readString(Path.of("src/test/resources/library-calls.lua"));
+        try (OriginalRedis valkeyServer = start(RedisRelease.VALKEY_9_1, folder);
+                EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("resp.enabled", "true"));
+                Pipeline murmur = new Pipeline(node.redisPort());
+                Pipeline valkey = new Pipeline(valkeyServer.port())) {
+            String sha = valkey.call("SCRIPT", "LOAD", script).text();
+            murmur.call("SCRIPT", "LOAD", script);
+            List<String> names = valkey.call("EVALSHA", sha, "0").items().stream()
+                    .map(Resp::text)
+                    .filter(name -> !name.startsWith("__") && !EXCLUDED_LUA.contains(name))
+                    .toList();
+            assertThat(names).contains("tonumber", "struct.pack");
+            for (String name : names) {
+                String[] command = {
+                    "EVALSHA", sha, "0", name, "" + Math.floorMod(SEED, 1 << 30), "" + Integer.getInteger("calls", 200)
+                };
+                List<Resp> expected = valkey.call(command).items();
+                List<Resp> actual = murmur.call(command).items();
+                assertThat(expected).anyMatch(call -> call.text().contains(" returns "));
+                for (int i = 0; i < expected.size(); i++) {
+                    if (!actual.get(i).equals(expected.get(i))) {
+                        shortestExampleByKind.putIfAbsent(
+                                name,
+                                "%nMurmur %s%nValkey %s"
+                                        .formatted(printable(actual.get(i)), printable(expected.get(i))));
+                    }
+                }
+            }
+        }
+        assertThat(shortestExampleByKind.values()).isEmpty();
     }
 
     private void compareWithTinyPages(Path folder, long seed, int steps) throws IOException {
