@@ -43,6 +43,12 @@ function checkTags(callable $put, callable $has, callable $invalidate): void
 {
     $keys = fn ($tag) => array_map(fn ($number) => "$tag$number", range(1, 100));
     $count = fn ($tag) => count(array_filter($keys($tag), fn ($key) => $has($key, $tag)));
+    if (file_exists('tagged')) {
+        check($count('blue') === 100, 'the items of the previous run remain');
+        $invalidate('blue');
+        check($count('blue') === 0, 'the items of the previous run have their tag');
+    }
+    touch('tagged');
     foreach (['red', 'blue'] as $tag) {
         array_map(fn ($key) => $put($key, $tag), $keys($tag));
         check($count($tag) === 100, 'all items are stored');

@@ -42,12 +42,16 @@ switch ($argv[1]) {
         break;
     case 'work':
         exit($app['queue.worker']->daemon('redis', 'default', new WorkerOptions(sleep: 0, maxTries: 3)));
+    case 'tags':
     case 'cache':
         checkTags(
             fn ($key, $tag) => $cache->tags($tag)->put($key, 'value', 3600),
             fn ($key, $tag) => $cache->tags($tag)->has($key),
             fn ($tag) => $cache->tags($tag)->flush(),
         );
+        if ($argv[1] === 'tags') {
+            break;
+        }
         check($app['redis']->funnel('funnel')->limit(3)->then(fn () => true), 'a funnel admits a caller');
         $queue->pushOn('idle', new Job('idle'));
         $cache->flush();

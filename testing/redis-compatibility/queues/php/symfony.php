@@ -41,6 +41,7 @@ switch ($argv[1]) {
         ));
         (new Messenger\Worker(['redis' => $transport], $bus, $events))->run(['sleep' => 200_000]);
         break;
+    case 'tags':
     case 'cache':
         $cache = new RedisTagAwareAdapter(RedisTagAwareAdapter::createConnection($dsn), 'symfony');
         checkTags(

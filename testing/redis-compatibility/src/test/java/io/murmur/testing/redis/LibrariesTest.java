@@ -107,7 +107,7 @@ class LibrariesTest {
      */
     private static final int BEFORE_FAULTS = 0;
 
-    private static final int LIMIT = 20;
+    static final int LIMIT = 20;
     /** Redisson retries a command after a timeout, so it can consume a permit without granting it. */
     private static final int MAX_PERMITS_LOST_TO_RETRIES = 4;
 
@@ -321,7 +321,7 @@ class LibrariesTest {
         return new RedisSessionRepository(template(spring()));
     }
 
-    private static RedisTemplate<String, Object> template(RedisConnectionFactory factory) {
+    static RedisTemplate<String, Object> template(RedisConnectionFactory factory) {
         RedisTemplate<String, Object> template = new RedisTemplate<>();
         template.setKeySerializer(RedisSerializer.string());
         template.setHashKeySerializer(RedisSerializer.string());
@@ -375,7 +375,7 @@ class LibrariesTest {
                         expired -> assertThat(expired.getSessionId()).isEqualTo(brief));
     }
 
-    private static <S extends Session> String save(SessionRepository<S> sessions, String user, Duration idle) {
+    static <S extends Session> String save(SessionRepository<S> sessions, String user, Duration idle) {
         S session = sessions.createSession();
         session.setAttribute(FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME, user);
         session.setMaxInactiveInterval(idle);
@@ -405,15 +405,19 @@ class LibrariesTest {
         List<Person> findByTown(String town);
     }
 
-    @Test
-    void springDataRepositoryFindsByIndex() throws Exception {
+    static People people(RedisConnectionFactory factory) {
         RedisTemplate<byte[], byte[]> template = new RedisTemplate<>();
-        template.setConnectionFactory(spring());
+        template.setConnectionFactory(factory);
         template.afterPropertiesSet();
         RedisMappingContext mapping = new RedisMappingContext();
-        People people = new RedisRepositoryFactory(
+        return new RedisRepositoryFactory(
                         new RedisKeyValueTemplate(new RedisKeyValueAdapter(template, mapping), mapping))
                 .getRepository(People.class);
+    }
+
+    @Test
+    void springDataRepositoryFindsByIndex() throws Exception {
+        People people = people(spring());
         List<Person> saved = new ArrayList<>();
         repeatCheck("people:town:Ulm", () -> {
             saved.add(new Person("person" + saved.size(), "Ulm"));
@@ -426,18 +430,19 @@ class LibrariesTest {
         assertThat(people.findByTown("Bonn")).isEmpty();
     }
 
-    @Test
     @SuppressWarnings("rawtypes")
+    static final RedisScript<List> GATEWAY_LIMITER =
+            RedisScript.of(new ClassPathResource("META-INF/scripts/request_rate_limiter.lua"), List.class);
+
+    @Test
     void springCloudGatewayLimiterEnforcesBurst() throws Exception {
         StringRedisTemplate template = new StringRedisTemplate(spring());
-        RedisScript<List> script =
-                RedisScript.of(new ClassPathResource("META-INF/scripts/request_rate_limiter.lua"), List.class);
         List<String> keys = List.of("request_rate_limiter.{me}.tokens", "request_rate_limiter.{me}.timestamp");
         String now = Long.toString(Instant.now().getEpochSecond());
         List<RedisSystemException> failures = new ArrayList<>();
         int granted = countGranted(keys.get(0), () -> {
             try {
-                return template.execute(script, keys, "1", Integer.toString(LIMIT), now, "1")
+                return template.execute(GATEWAY_LIMITER, keys, "1", Integer.toString(LIMIT), now, "1")
                         .get(0)
                         .equals(1L);
             } catch (RedisSystemException unknown) {
@@ -509,7 +514,7 @@ class LibrariesTest {
 
     // ---- Bucket4j
 
-    private static final BucketConfiguration BUCKET = BucketConfiguration.builder()
+    static final BucketConfiguration BUCKET = BucketConfiguration.builder()
             .addLimit(limit -> limit.capacity(LIMIT).refillIntervally(1, Duration.ofHours(1)))
             .build();
 

@@ -16,6 +16,7 @@ import io.murmur.migration.redis.RedisConnection;
 import io.murmur.migration.redis.RedisLogin;
 import io.murmur.migration.redis.RedisSource;
 import io.murmur.node.net.FreePorts;
+import io.murmur.testing.redis.MovingLibraries;
 import io.murmur.testing.redis.migration.MigrationRun.Target;
 import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
@@ -177,6 +178,25 @@ class MigrationTest {
     void workingApplicationsLoseNoJobOrSession() throws Exception {
         try (MigrationRun run = new MigrationRun(MigrationRun.source(REDIS_8_8).standalone(), target)) {
             MovingApplications.run(run);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void librariesReadWhatTheyWroteOnTheOtherServer() throws Exception {
+        try (MigrationRun run = new MigrationRun(MigrationRun.source(VALKEY_9_1).standalone(), target);
+                MovingLibraries libraries = new MovingLibraries()) {
+            libraries.visit(run.source().master());
+            run.follow();
+            run.cutOver().awaitExit(0);
+            run.migration().awaitExit(0);
+
+            libraries.visit(target.redisPort());
+            run.follow("--reverse");
+            run.cutOver("--reverse").awaitExit(0);
+            run.migration().awaitExit(0);
+
+            libraries.visit(run.source().master());
         }
     }
 }
