@@ -22,7 +22,7 @@ RUN murmur train
 
 USER 7101:7101
 VOLUME /var/lib/murmur
-EXPOSE 6379 7101 8101 16379
+EXPOSE 6379 7101 8101 16379 26379
 STOPSIGNAL SIGTERM
 # Checks liveness, not readiness, so that an orchestrator does not restart a node that is still catching up.
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["murmur-health", "live"]

@@ -18,7 +18,7 @@ spec:
             matchLabels:
               {{- include "murmur.labels" . | nindent 14 }}
     - from: {{ .Values.networkPolicy.clients | default (list (dict "podSelector" dict)) | toJson }}
-      ports: [{port: 7101}, {port: 6379}, {port: 16379}]
+      ports: [{port: 7101}, {port: 6379}, {port: 16379}, {port: 26379}]
     {{- /* A rule with an empty list would allow all sources. */}}
     {{- with .Values.networkPolicy.httpClients }}
     - from: {{ toJson . }}

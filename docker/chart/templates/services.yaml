@@ -12,6 +12,8 @@ spec:
   ports:
     - {name: cluster, port: 7101}
     - {name: redis, port: 6379}
+    - {name: redis-cluster, port: 16379}
+    - {name: redis-sentinel, port: 26379}
 ---
 # Gives each pod a DNS name, even before it is ready: nodes must reach each other to become ready.
 apiVersion: v1
@@ -30,4 +32,5 @@ spec:
     - {name: cluster, port: 7101}
     - {name: redis, port: 6379}
     - {name: redis-cluster, port: 16379}
+    - {name: redis-sentinel, port: 26379}
     - {name: http, port: 8101}

@@ -68,6 +68,7 @@ spec:
             - {name: cluster, containerPort: 7101}
             - {name: redis, containerPort: 6379}
             - {name: redis-cluster, containerPort: 16379}
+            - {name: redis-sentinel, containerPort: 26379}
             - {name: http, containerPort: 8101}
           env:
             - name: POD_NAME

@@ -28,6 +28,7 @@ const servers = process.argv.slice(2).map((address) => {
   const [host, port] = address.split(':');
   return { host, port: Number(port), url: `redis://${address}` };
 });
+const clusterNodes = servers.map(({ host, port }) => ({ host, port: port + 10000 }));
 const prefix = `${randomUUID()}:`;
 let disturbed = false;
 let over = false;
@@ -45,9 +46,10 @@ async function until(what, holds) {
 // Ignore connection errors: the client reconnects, and affected commands fail individually.
 const quiet = (client) => client.on('error', () => {});
 
-const ioredisCluster = () => quiet(new Redis.Cluster(servers.map(({ host, port }) => ({ host, port }))));
+const ioredisCluster = () => quiet(new Redis.Cluster(clusterNodes));
 const nodeRedis = (number) => quiet(createClient({ url: servers[number].url })).connect();
-const nodeRedisCluster = () => quiet(createCluster({ rootNodes: servers.map(({ url }) => ({ url })) })).connect();
+const nodeRedisCluster = () =>
+  quiet(createCluster({ rootNodes: clusterNodes.map((socket) => ({ socket })) })).connect();
 
 /** Serves an application on a free port. Errors produce status 503. */
 async function listen(app) {

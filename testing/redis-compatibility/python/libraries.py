@@ -46,7 +46,8 @@ def at_once(calls):
 def clients(servers):
     """Returns two standalone clients and one Sentinel client."""
     plain = [redis.Redis(host=host, port=port) for host, port in servers[:2]]
-    return [*plain, Sentinel(servers, socket_timeout=2).master_for("mymaster")]
+    sentinels = [(host, port + 20000) for host, port in servers]
+    return [*plain, Sentinel(sentinels, socket_timeout=2).master_for("mymaster")]
 
 
 def locks(servers):

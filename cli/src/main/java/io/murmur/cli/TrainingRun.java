@@ -133,7 +133,7 @@ public final class TrainingRun implements AutoCloseable {
             runAtomicRedisLoad(node("a").respPort());
             runTransactions();
             runKeyScans(node("a").respPort());
-            sendHandshakeCommands(node("a").respPort());
+            sendHandshakeCommands(node("a").clusterModePort());
             runImport();
             cache.clear();
             stop("c");

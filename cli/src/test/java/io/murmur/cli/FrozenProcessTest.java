@@ -31,7 +31,8 @@ class FrozenProcessTest {
     @Test
     void discardsAbandonedCommandsAfterResume() throws Exception {
         try (LocalCluster cluster = NodeProcesses.started(folder, NODES);
-                RespClient elsewhere = new RespClient(cluster.respPort(1))) {
+                RespClient elsewhere = new RespClient(cluster.respPort(1));
+                RespClient observer = new RespClient(cluster.clusterModePort(1))) {
             RespClient known = new RespClient(cluster.respPort(0));
             assertThat(known.run("SET key first")).isEqualTo("OK");
             Processes.signal(cluster.process(0), "STOP");
@@ -43,7 +44,7 @@ class FrozenProcessTest {
                 known.sendRaw("SET key old\r\nINCR count\r\n".getBytes(ISO_8859_1));
                 Await.until(
                         "peers detect the paused node",
-                        () -> !execute(elsewhere, "CLUSTER NODES").contains("@" + cluster.port(0) + " "));
+                        () -> !execute(observer, "CLUSTER NODES").contains("@" + cluster.port(0) + " "));
                 Await.until("the client timeout passes", () -> System.nanoTime() - frozenNanos > CLIENT_TIMEOUT_NANOS);
                 known.close();
             }

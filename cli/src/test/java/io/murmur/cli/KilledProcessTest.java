@@ -86,7 +86,7 @@ class KilledProcessTest {
             String port = "@" + cluster.port(0) + " ";
             Await.until(
                     "both nodes are listed",
-                    () -> clusterNodes(cluster.respPort(1)).contains(port));
+                    () -> clusterNodes(cluster.clusterModePort(1)).contains(port));
             Await.until(
                     "the socket keeper holds the client's socket and one of the peer",
                     () -> node.children().anyMatch(keeper -> sockets(keeper) >= 6));
@@ -94,7 +94,7 @@ class KilledProcessTest {
             Processes.signal(node, "STOP");
 
             assertThat(connectionOutcome(client)).isEqualTo("closed");
-            assertThat(clusterNodes(cluster.respPort(1)))
+            assertThat(clusterNodes(cluster.clusterModePort(1)))
                     .contains("@" + cluster.port(1) + " ")
                     .doesNotContain(port);
             Processes.signal(node, "CONT");

@@ -4,6 +4,7 @@ import io.murmur.cli.demo.LocalCluster;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.PortRanges;
 import io.murmur.fixtures.Processes;
+import io.murmur.node.config.ConfigurationReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,9 +18,6 @@ import java.util.stream.IntStream;
  * listen on ports that no other test uses, even in another JVM.
  */
 public class NodeProcesses extends LocalCluster {
-
-    /** The distance of the default cluster-mode port from the Redis port. */
-    public static final int CLUSTER_MODE_OFFSET = 10_000;
 
     /** Options for a small JVM that starts quickly. */
     public static final List<String> SMALL_JVM = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
@@ -160,7 +158,13 @@ public class NodeProcesses extends LocalCluster {
 
     /** Reserves all ports of a cluster, and returns its base port. */
     public static int reservePorts(int nodes) {
-        return PortRanges.reserve(nodes, 0, HTTP_OFFSET, RESP_OFFSET, RESP_OFFSET + CLUSTER_MODE_OFFSET);
+        return PortRanges.reserve(
+                nodes,
+                0,
+                HTTP_OFFSET,
+                RESP_OFFSET,
+                RESP_OFFSET + ConfigurationReader.CLUSTER_MODE_PORT_OFFSET,
+                RESP_OFFSET + ConfigurationReader.SENTINEL_PORT_OFFSET);
     }
 
     /** Returns the command for another JVM with this JVM's class path and the nodes' class archive. */
@@ -218,5 +222,10 @@ public class NodeProcesses extends LocalCluster {
     public void whileAllPaused(Action action) throws Exception {
         whilePaused(IntStream.range(0, founders).mapToObj(this::process).toList(), action);
         awaitReady();
+    }
+
+    /** Returns a node's port for Redis Sentinel clients. */
+    public int sentinelPort(int node) {
+        return respPort(node) + ConfigurationReader.SENTINEL_PORT_OFFSET;
     }
 }

@@ -32,7 +32,7 @@ class RestartWithNewIpTest {
     void peersResolveNewAddressPromptly() throws Exception {
         writeHostsFile();
         try (LocalCluster cluster = cluster();
-                RespClient other = new RespClient(cluster.respPort(1))) {
+                RespClient other = new RespClient(cluster.clusterModePort(1))) {
             cluster.process(0).destroy();
             Await.until("peers detect the stop", () -> !slots(other).contains("a.murmur.test"));
             lastByte = 9;

@@ -112,10 +112,11 @@ class ChartTest {
         JsonNode objects = render("chart");
 
         assertThat(environment(objects.path("StatefulSet murmur-a"))).containsEntry("MURMUR_SECURITY", "on");
-        assertThat(objects.path("Service murmur").findValuesAsText("port")).containsOnly("7101", "6379");
+        assertThat(objects.path("Service murmur").findValuesAsText("port"))
+                .containsOnly("7101", "6379", "16379", "26379");
         JsonNode clients = objects.at("/NetworkPolicy murmur/spec/ingress/1");
         assertThat(clients.path("from")).hasToString("[{\"podSelector\":{}}]");
-        assertThat(clients.findValuesAsText("port")).containsOnly("7101", "6379", "16379");
+        assertThat(clients.findValuesAsText("port")).containsOnly("7101", "6379", "16379", "26379");
         assertThat(objects.path("Job murmur-rollout").findValuesAsText("key")).containsOnly("token", "ca.crt");
     }
 

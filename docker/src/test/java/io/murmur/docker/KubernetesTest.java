@@ -95,7 +95,7 @@ class KubernetesTest {
                 + ",config.internal-networks=198.18.0.0/15\\,10.0.0.0/8'");
 
         assertThat(pods("status.podIP")).hasSize(3).doesNotContainAnyElementsOf(addresses);
-        assertThat(runAs("app", "shell -c \"CLUSTER NODES\"").orFail()).contains("murmur-a-0.example");
+        assertThat(runAs("app", "shell -c \"MURMUR NODES\"").orFail()).contains("murmur-a-0.example");
         assertThat(members()).isEqualTo(members);
     }
 

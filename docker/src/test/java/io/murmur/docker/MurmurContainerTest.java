@@ -25,7 +25,7 @@ class MurmurContainerTest {
             murmur.start();
             try (MurmurClient client = murmur.client();
                     RedisClusterClient redis =
-                            RedisClusterClient.create(new HostAndPort(murmur.getHost(), murmur.redisPort()))) {
+                            RedisClusterClient.create(new HostAndPort(murmur.getHost(), murmur.redisClusterPort()))) {
                 Cache<String, String> cache = client.cache("default", Codec.string(), Codec.string());
 
                 cache.put("java", "1");

@@ -117,7 +117,7 @@ final class PodLoad {
             config.user(login("username")).password(login("password"));
         }
         RedisClusterClient client = RedisClusterClient.builder()
-                .nodes(Set.of(new HostAndPort("murmur", 6379)))
+                .nodes(Set.of(new HostAndPort("murmur", 16379)))
                 .clientConfig(config.build())
                 .maxAttempts(15)
                 .maxTotalRetriesDuration(Duration.ofSeconds(30))
@@ -126,7 +126,7 @@ final class PodLoad {
     }
 
     private static RedisLoad lettuce(String name) throws IOException {
-        RedisURI.Builder uri = RedisURI.builder().withHost("murmur");
+        RedisURI.Builder uri = RedisURI.builder().withHost("murmur").withPort(16379);
         ClusterClientOptions.Builder options = ClusterClientOptions.builder()
                 .timeoutOptions(TimeoutOptions.enabled(Duration.ofSeconds(3)))
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()

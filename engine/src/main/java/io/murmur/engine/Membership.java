@@ -3,6 +3,7 @@ package io.murmur.engine;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
@@ -34,6 +35,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -160,6 +162,9 @@ public final class Membership {
     private final NodeIdentities identities;
     private @Nullable Gossiper gossiper;
 
+    /** The Sentinel ports of this node, until all nodes can decode them. */
+    private @Nullable AdvertisedPorts unpublishedPorts;
+
     private long startedNanos;
     private BooleanSupplier hasPendingHandshake = () -> false;
     private final Set<NodeId> previousMembers = new LinkedHashSet<>();
@@ -244,6 +249,7 @@ public final class Membership {
     public void start(Function<Member, EndpointAttributes> attributes) throws IOException {
         Member self = settings.self();
         EndpointAttributes initial = attributes.apply(self);
+        unpublishedPorts = initial.sentinel();
         gossiper = new Gossiper(
                 new GossipEnvironment(
                         environment.clock(),
@@ -252,7 +258,8 @@ public final class Membership {
                         environment.random(),
                         this::contacts),
                 settings.gossip(),
-                new EndpointState(new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), initial),
+                new EndpointState(
+                        new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), initial.withSentinel(null)),
                 new GossipHandler());
         // Register first, so that the shards switch to a new ring before bootstrapping starts for it.
         consensus.onAdopted(this::adopted);
@@ -399,8 +406,23 @@ public final class Membership {
         wasMember |= isMember(ring.members(), self);
         ring.fenced().forEach(node -> convicted.add(node.id()));
         listener.adopted(ring);
+        publishSentinelPorts(ring);
         forgetRemovedNodes(ring);
         startJoin(ring);
+    }
+
+    /** Adds the Sentinel ports to gossip. Contacts all nodes, because Redisson refuses to start with one Sentinel. */
+    private void publishSentinelPorts(Ring ring) {
+        AdvertisedPorts ports = unpublishedPorts;
+        if (ports != null && ring.version() >= ClusterVersion.V6) {
+            unpublishedPorts = null;
+            gossiper().update(attributes -> attributes.withSentinel(ports));
+            ring.participants().stream()
+                    .map(Member::id)
+                    .filter(node ->
+                            !node.equals(settings.self().id()) && gossiper().isAlive(node))
+                    .forEach(gossiper()::contact);
+        }
     }
 
     private static boolean isMember(Collection<Member> members, NodeId node) {

@@ -2,7 +2,6 @@ package io.murmur.node;
 
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.HeapShare;
-import io.murmur.cluster.message.ClusterModePorts;
 import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
@@ -56,6 +55,7 @@ import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.NodeKeyEvents;
 import io.murmur.redis.server.RespServer;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.audit.AuditLog;
@@ -70,8 +70,6 @@ import io.murmur.transport.ConnectionSettings;
 import io.murmur.transport.SystemClock;
 import io.murmur.transport.Transport;
 import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -286,7 +284,7 @@ public final class Node implements NodeView, AutoCloseable {
                             descriptors::respConnections,
                             server::channels);
             if (resp != null && respSettings != null) {
-                listenForRedisClients(resp, respSettings);
+                listenForRedisClients(resp);
                 warnIfReduced(respSettings, descriptors);
             }
             if (security != null) {
@@ -304,7 +302,8 @@ public final class Node implements NodeView, AutoCloseable {
                     server,
                     http.port(),
                     respPort(),
-                    clusterModePorts(),
+                    resp == null ? null : resp.advertisedPorts(ServerMode.CLUSTER),
+                    resp == null ? null : resp.advertisedPorts(ServerMode.SENTINEL),
                     loadMeter(),
                     readiness::hasFault);
         } catch (IOException | RuntimeException | InvariantError e) {
@@ -418,8 +417,7 @@ public final class Node implements NodeView, AutoCloseable {
                         engine.clock(),
                         caches,
                         engine,
-                        () -> readiness().isReady(),
-                        this::respPort));
+                        () -> readiness().isReady()));
     }
 
     /** Returns a setting that all nodes share, even if this node has no Redis port. */
@@ -437,41 +435,13 @@ public final class Node implements NodeView, AutoCloseable {
         return events;
     }
 
-    private void listenForRedisClients(RespPort redis, RespSettings settings) throws IOException {
+    private void listenForRedisClients(RespPort redis) throws IOException {
         redis.listen(
                 acceptor,
                 loops,
-                bootstrap -> Server.bind(bootstrap, configuration.host(), settings.port(), "resp.port"),
-                settings.clusterModePort().isEmpty() ? null : bootstrap -> bindClusterModePort(bootstrap, settings),
+                (bootstrap, port, setting) -> Server.bind(bootstrap, configuration.host(), port, setting),
                 httpLoop(),
                 httpWorker);
-    }
-
-    /** Binds the cluster-mode port. A port that the operator has not chosen must not prevent the start. */
-    private Channel bindClusterModePort(ServerBootstrap bootstrap, RespSettings settings) throws IOException {
-        String setting = "resp.cluster-mode-port";
-        try {
-            return Server.bind(
-                    bootstrap, configuration.host(), settings.clusterModePort().orElseThrow(), setting);
-        } catch (IOException e) {
-            if (!settings.isClusterModePortDefault()) {
-                throw e;
-            }
-            Channel free = Server.bind(bootstrap, configuration.host(), 0, setting);
-            LOG.warn("{}; until then, Redis cluster clients use {}", e.getMessage(), free.localAddress());
-            return free;
-        }
-    }
-
-    /** Returns the ports to advertise to Redis cluster clients, or null if they use the Redis port. */
-    private @Nullable ClusterModePorts clusterModePorts() {
-        RespSettings settings = configuration.resp();
-        int port = clusterModePort();
-        if (settings == null || port == 0) {
-            return null;
-        }
-        int externalPort = settings.externalClusterModePort();
-        return new ClusterModePorts(port, externalPort == 0 ? port : externalPort);
     }
 
     private ExecutorService threads(int count, String role) {
@@ -648,12 +618,17 @@ public final class Node implements NodeView, AutoCloseable {
 
     @Override
     public int respPort() {
-        return resp == null ? 0 : resp.server().port();
+        return resp == null ? 0 : resp.port();
     }
 
     /** Returns the port for Redis cluster clients, or 0 if there is none. */
     public int clusterModePort() {
-        return resp == null ? 0 : resp.server().clusterModePort();
+        return resp == null ? 0 : resp.server().port(ServerMode.CLUSTER);
+    }
+
+    /** Returns the port for Redis Sentinel clients, or 0 if there is none. */
+    public int sentinelPort() {
+        return resp == null ? 0 : resp.server().port(ServerMode.SENTINEL);
     }
 
     NodeKeyEvents keyEvents() {

@@ -104,7 +104,7 @@ class AccessRulesTest {
     private RespClient connect(String user) throws Exception {
         RespClient redis = new RespClient(files.clientTls()
                 .getSocketFactory()
-                .createSocket("127.0.0.1", cluster.node("a").respPort()));
+                .createSocket("127.0.0.1", cluster.node("a").clusterModePort()));
         assertThat(redis.execute("AUTH", user, SecurityFiles.password(user))).isEqualTo("OK");
         return redis;
     }
@@ -220,7 +220,7 @@ class AccessRulesTest {
                 + " command|list dbsize discard echo exec function|dump function|kill function|list function|stats"
                 + " hello himport|discard himport|discardall himport|prepare info keys lolwut memory|doctor"
                 + " memory|malloc-stats memory|purge memory|stats multi murmur|cache murmur|caches murmur|level"
-                + " murmur|with ping psubscribe publish pubsub|channels pubsub|numpat pubsub|numsub"
+                + " murmur|nodes murmur|with ping psubscribe publish pubsub|channels pubsub|numpat pubsub|numsub"
                 + " pubsub|shardchannels pubsub|shardnumsub punsubscribe quit randomkey readonly readwrite reset"
                 + " role scan script|debug script|exists script|kill script|load script|show select"
                 + " sentinel|ckquorum sentinel|config sentinel|failover sentinel|flushconfig"

@@ -79,9 +79,11 @@ class OptionalSecurityTest {
     }
 
     private static RespClient redisOverTls() throws Exception {
-        return new RespClient(files.clientTls()
-                .getSocketFactory()
-                .createSocket(LOOPBACK, cluster.node("a").respPort()));
+        return redisOverTls(cluster.node("a").respPort());
+    }
+
+    private static RespClient redisOverTls(int port) throws Exception {
+        return new RespClient(files.clientTls().getSocketFactory().createSocket(LOOPBACK, port));
     }
 
     private static Security security(String node) {
@@ -138,13 +140,25 @@ class OptionalSecurityTest {
     }
 
     @Test
+    void acceptsTlsOnClusterModeAndSentinelPorts() throws Exception {
+        Node node = cluster.node("a");
+        try (RespClient plain = new RespClient(node.clusterModePort());
+                RespClient secure = redisOverTls(node.clusterModePort());
+                RespClient sentinel = redisOverTls(node.sentinelPort())) {
+            assertThat(plain.run("CLUSTER SHARDS")).contains("\"port\"").doesNotContain("tls-port");
+            assertThat(secure.run("CLUSTER SHARDS")).contains("tls-port");
+            assertThat(sentinel.run("HELLO 3 AUTH rita ritarita")).contains("sentinel");
+        }
+    }
+
+    @Test
     void servesRedisClientsWithAndWithoutTlsAndLogin() throws Exception {
         try (RespClient plain = new RespClient(cluster.node("a").respPort());
                 RespClient reader = redisOverTls()) {
             assertThat(plain.run("HELLO 3 AUTH default?level=all anything SETNAME old"))
                     .contains("proto");
             assertThat(plain.execute("SET", "large", "x".repeat(100_000))).isEqualTo("OK");
-            assertThat(plain.run("CLUSTER SHARDS")).contains("\"port\"").doesNotContain("tls-port");
+
             assertThat(plain.run("ACL LIST")).contains("user default on nopass", "user rita on");
             assertThat(plain.run("AUTH rita wrong")).contains("WRONGPASS");
             assertThat(plain.run("AUTH wrong-token")).contains("WRONGPASS");
@@ -153,7 +167,7 @@ class OptionalSecurityTest {
             assertThat(reader.run("AUTH rita ritarita")).isEqualTo("OK");
             assertThat(reader.run("STRLEN large")).isEqualTo("100000");
             assertThat(reader.run("DEL large")).contains("NOPERM");
-            assertThat(reader.run("CLUSTER SHARDS")).contains("tls-port");
+
             assertThat(listed("new")).isEmpty();
 
             reader.run("RESET");

@@ -91,6 +91,9 @@ class RegionOutageTest {
             for (String command : List.of("INCR n", "EXPIRE n 100", "SETNX nx 1", "HSET h f v", "FCALL bump 1 f")) {
                 assertThat(redis.run(command)).as(command).isEqualTo("1");
             }
+        }
+        try (RespClient redis = new RespClient(cluster.node("a").clusterModePort())) {
+            redis.run("MURMUR LEVEL SERIAL local_serial");
             assertThat(redis.run("CLUSTER INFO")).contains("cluster_known_nodes:3");
         }
     }

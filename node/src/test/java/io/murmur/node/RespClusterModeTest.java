@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies that the cluster-mode ports together report each key once, and that each Redis port reports all keys. */
+/** Verifies that the cluster-mode ports together report each key once, and that each combined port reports all. */
 @Timeout(120)
 class RespClusterModeTest {
 
@@ -32,7 +32,7 @@ class RespClusterModeTest {
             IntStream.range(0, 30).mapToObj(i -> "key:" + i).toList();
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(Map.of(), "a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster(Map.of("resp.combined-port", "true"), "a", "b", "c");
 
     private TestCluster cluster;
 
@@ -67,7 +67,7 @@ class RespClusterModeTest {
         });
     }
 
-    private static String run(int port, String... commands) {
+    static String run(int port, String... commands) {
         try (RespClient client = new RespClient(port)) {
             String reply = "";
             for (String command : commands) {
@@ -160,6 +160,43 @@ class RespClusterModeTest {
 
             assertThat(single.start("a").clusterModePort()).isNotIn(0, other.getLocalPort());
         }
+    }
+
+    @Test
+    void combinedPortAlsoActsAsClusterAndSentinel() {
+        int port = cluster.node("a").respPort();
+
+        assertThat(run(port, "INFO")).contains("redis_mode:cluster", "cluster_enabled:1");
+        assertThat(run(port, "CLUSTER SLOTS"))
+                .isEqualTo(onEachMaster("CLUSTER SLOTS").getFirst());
+        assertThat(run(port, "SENTINEL SENTINELS m"))
+                .contains("\"" + cluster.node("b").respPort() + "\"");
+    }
+
+    /** The coordinator's replica is the last to store the result of an atomic operation. */
+    @Test
+    void countsLocalKeyThatOnlyPeersHaveAcknowledged() {
+        for (int count = 1; count <= 50; count++) {
+            assertThat(run(cluster.node("a").respPort(), "INCR {foo}" + count, "CLUSTER COUNTKEYSINSLOT 12182"))
+                    .isEqualTo(String.valueOf(count));
+        }
+    }
+
+    @Test
+    void listsLocalKeysInSlot() {
+        int port = cluster.node("a").respPort();
+        // The quorum that acknowledged the writes may not include this node.
+        assertThat(run(port, "SET {foo}1 x", "SET {foo}2 x", "DEL {foo}1", "WAIT 2 10000"))
+                .isEqualTo("2");
+        assertThat(run(port, "CLUSTER COUNTKEYSINSLOT 12182")).isEqualTo("1");
+        assertThat(run(port, "CLUSTER GETKEYSINSLOT 12182 10")).isEqualTo("[\"{foo}2\"]");
+        assertThat(run(port, "CLUSTER COUNTKEYSINSLOT 16384")).isEqualTo("(error) ERR Invalid slot");
+        assertThat(run(port, "CLUSTER GETKEYSINSLOT 1 -1")).isEqualTo("(error) ERR Invalid slot or number of keys");
+    }
+
+    @Test
+    void mastersWithoutWritesDoNotLowerTheResultOfWait() {
+        assertThat(onEachMaster("WAIT 2 0")).containsOnly("2");
     }
 
     @Test

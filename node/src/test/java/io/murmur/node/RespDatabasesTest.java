@@ -150,7 +150,7 @@ class RespDatabasesTest {
                 "client setname a",
                 "client tracking on",
                 "config resetstat",
-                "sentinel master a",
+                "murmur nodes",
                 "himport discardall",
                 "wait 1 0")) {
             assertThat(at("a").run("EVAL redis.call(unpack(ARGV)) 0 " + command))

@@ -45,14 +45,15 @@ class RespSentinelTest {
 
     private boolean knowsAll(String name) {
         try {
-            return execute(name, "SENTINEL CKQUORUM mymaster").startsWith("OK 3 ");
+            return execute(name, "SENTINEL CKQUORUM mymaster").startsWith("OK 3 ")
+                    && execute(name, "SENTINEL SENTINELS mymaster").split("runid", -1).length == 3;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private RespClient client(String node) throws IOException {
-        return new RespClient(port(node));
+        return new RespClient(cluster.node(node).sentinelPort());
     }
 
     private String execute(String node, String line) throws IOException {
@@ -96,6 +97,8 @@ class RespSentinelTest {
         assertThat(execute("a", "SENTINEL REPLICAS mymaster"))
                 .contains("\"flags\", \"slave\"")
                 .doesNotContain(port + ", \"runid\"");
+        assertThat(execute("a", "SENTINEL SENTINELS mymaster"))
+                .contains("\"port\", \"" + cluster.node("b").sentinelPort() + "\"");
         assertThat(execute("a", "SENTINEL CKQUORUM mymaster")).startsWith("OK 3 usable Sentinels");
         assertThat(execute("a", "SENTINEL FAILOVER mymaster"))
                 .startsWith("(error) ERR SENTINEL FAILOVER is not supported");
@@ -112,11 +115,15 @@ class RespSentinelTest {
         others.remove(oldMaster);
         int port = port(oldMaster);
         try (RespClient masterClient = client(oldMaster);
-                RespClient other = client(others.get(0))) {
+                RespClient other = client(others.get(0));
+                RespClient application = new RespClient(port(others.get(0)))) {
             masterClient.run("SENTINEL GET-MASTER-ADDR-BY-NAME orders");
             assertThat(masterClient.run("SUBSCRIBE +switch-master"))
                     .isEqualTo("[\"subscribe\", \"+switch-master\", 1]");
             assertThat(other.run("PSUBSCRIBE *")).isEqualTo("[\"psubscribe\", \"*\", 1]");
+
+            assertThat(application.run("PUBLISH news hello")).isEqualTo("0");
+            application.run("PSUBSCRIBE *");
 
             cluster.stop(oldMaster);
 
@@ -131,12 +138,15 @@ class RespSentinelTest {
             assertThat(other.receive())
                     .isEqualTo("[\"pmessage\", \"*\", \"+switch-master\", \"mymaster 127.0.0.1 " + port + " " + next
                             + "\"]");
+            assertThat(application.run("PING"))
+                    .as("no event precedes the reply")
+                    .contains("pong");
         }
     }
 
     @Test
     void subscribesToSentinelChannels() throws Exception {
-        try (RespClient client = client("a")) {
+        try (RespClient client = new RespClient(port("a"))) {
             assertThat(client.run("UNSUBSCRIBE")).isEqualTo("[\"unsubscribe\", nil, 0]");
 
             client.send("SUBSCRIBE", "+sdown", "-sdown");

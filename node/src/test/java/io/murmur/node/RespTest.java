@@ -80,7 +80,7 @@ class RespTest {
         assertThat(client.run("HELLO"))
                 .startsWith("[\"server\", \"redis\", \"version\", \"7.")
                 .contains("\"proto\", 2, \"id\", ")
-                .endsWith("\"mode\", \"cluster\", \"role\", \"master\", \"modules\", []]");
+                .endsWith("\"mode\", \"standalone\", \"role\", \"master\", \"modules\", []]");
         assertThat(client.run("HELLO 3 AUTH default any SETNAME me"))
                 .startsWith("{\"server\": \"redis\"")
                 .contains("\"proto\": 3");
@@ -111,7 +111,7 @@ class RespTest {
         assertThat(client.run("HELLO 3 SETNAME " + tooLong)).endsWith(" cannot be longer than 256 characters.");
         assertThat(client.run("HELLO 3 " + tooLong)).hasSizeLessThan(200);
         assertThat(client.run("CLIENT SETINFO " + tooLong + " test")).hasSizeLessThan(200);
-        assertThat(client.run("CLUSTER REPLICAS " + tooLong)).hasSizeLessThan(200);
+        assertThat(inClusterMode("CLUSTER REPLICAS " + tooLong)).hasSizeLessThan(200);
         assertThat(client.run("CLIENT NO-EVICT ON")).isEqualTo("OK");
         assertThat(client.run("CLIENT NO-TOUCH maybe")).isEqualTo("(error) ERR syntax error");
         assertThat(client.run("CLIENT INFO"))
@@ -252,7 +252,7 @@ class RespTest {
                 .contains("# Server\r\nredis_version:7.")
                 .contains("\r\ntcp_port:" + cluster.node("a").respPort() + "\r\n")
                 .contains("\r\nconnected_clients:1\r\n")
-                .contains("\r\ncluster_enabled:1\r\n")
+                .contains("\r\ncluster_enabled:0\r\n")
                 .contains("\r\nrole:master\r\n")
                 .contains("\r\nerrorstat_ERR:count=1\r\n")
                 .doesNotContain("cmdstat_");
@@ -441,9 +441,9 @@ class RespTest {
         for (String port : List.of(port("b"), port("c"))) {
             Await.until(
                     "b and c are in the slot map",
-                    () -> execute("CLUSTER SLOTS").contains(", " + port + ", "));
+                    () -> inClusterMode("CLUSTER SLOTS").contains(", " + port + ", "));
         }
-        String slots = client.run("CLUSTER SLOTS");
+        String slots = inClusterMode("CLUSTER SLOTS");
         int[] covered = new int[Slots.COUNT];
         Matcher range = Pattern.compile("\\[(\\d+), (\\d+), (\\[[^\\[]+\\[]](?:, \\[[^\\[]+\\[]])*)]")
                 .matcher(slots);
@@ -457,19 +457,21 @@ class RespTest {
         }
         assertThat(covered).containsOnly(1);
 
-        assertThat(client.run("CLUSTER NODES"))
+        assertThat(inClusterMode("CLUSTER NODES"))
                 .contains(":" + port("a") + "@" + cluster.port("a") + " myself,master - 0 0 ")
                 .contains(":" + port("b") + "@" + cluster.port("b") + " master - 0 0 ");
-        assertThat(client.run("CLUSTER SHARDS"))
+        assertThat(inClusterMode("CLUSTER SHARDS"))
                 .contains("\"role\", \"master\"")
                 .contains("\"health\", \"online\"")
                 .doesNotContain("\"replica\"");
-        assertThat(client.run("CLUSTER INFO")).contains("cluster_state:ok\r\n").contains("cluster_known_nodes:3\r\n");
-        assertThat(client.run("CLUSTER MYID")).matches("\"[0-9a-f]{40}\"");
-        assertThat(client.run("CLUSTER KEYSLOT foo")).isEqualTo("12182");
+        assertThat(inClusterMode("CLUSTER INFO"))
+                .contains("cluster_state:ok\r\n")
+                .contains("cluster_known_nodes:3\r\n");
+        assertThat(inClusterMode("CLUSTER MYID")).matches("\"[0-9a-f]{40}\"");
+        assertThat(inClusterMode("CLUSTER KEYSLOT foo")).isEqualTo("12182");
         assertThat(client.run("READONLY")).isEqualTo("OK");
-        assertThat(client.run("ASKING")).isEqualTo("OK");
-        assertThat(client.run("CLUSTER MEET 127.0.0.1 1")).startsWith("(error) ERR CLUSTER MEET is not supported: ");
+        assertThat(inClusterMode("ASKING")).isEqualTo("OK");
+        assertThat(inClusterMode("CLUSTER MEET 127.0.0.1 1")).startsWith("(error) ERR CLUSTER MEET is not supported: ");
     }
 
     private String port(String node) {
@@ -482,17 +484,21 @@ class RespTest {
         String other = ", " + port("c") + ", ";
         Await.until(
                 "b and c are in the slot map",
-                () -> execute("CLUSTER SLOTS").contains(gone)
-                        && execute("CLUSTER SLOTS").contains(other));
+                () -> inClusterMode("CLUSTER SLOTS").contains(gone)
+                        && inClusterMode("CLUSTER SLOTS").contains(other));
         int peerPort = cluster.port("b");
         cluster.stop("b");
-        Await.until("b is out of the map", () -> !execute("CLUSTER SLOTS").contains(gone));
+        Await.until("b is out of the map", () -> !inClusterMode("CLUSTER SLOTS").contains(gone));
         // Lettuce would wait for any node that is listed.
-        assertThat(execute("CLUSTER NODES"))
+        assertThat(inClusterMode("CLUSTER NODES"))
                 .contains("@" + cluster.port("c") + " master")
                 .doesNotContain("@" + peerPort);
-        assertThat(execute("CLUSTER INFO")).contains("cluster_state:ok");
+        assertThat(inClusterMode("CLUSTER INFO")).contains("cluster_state:ok");
         assertThat(client.run("SET a 1")).isEqualTo("OK");
+    }
+
+    private String inClusterMode(String line) {
+        return RespClusterModeTest.run(cluster.node("a").clusterModePort(), line);
     }
 
     private String execute(String line) {
@@ -501,28 +507,6 @@ class RespTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** The coordinator's replica is the last to store the result of an atomic operation. */
-    @Test
-    void countsLocalKeyThatOnlyPeersHaveAcknowledged() throws Exception {
-        for (int count = 1; count <= 50; count++) {
-            assertThat(client.run("INCR {foo}" + count)).isEqualTo("1");
-            assertThat(client.run("CLUSTER COUNTKEYSINSLOT 12182")).isEqualTo(String.valueOf(count));
-        }
-    }
-
-    @Test
-    void listsLocalKeysInSlot() throws Exception {
-        client.run("SET {foo}1 x");
-        client.run("SET {foo}2 x");
-        client.run("DEL {foo}1");
-        // The quorum that acknowledged the writes may not include this node.
-        assertThat(client.run("WAIT 2 10000")).isEqualTo("2");
-        assertThat(client.run("CLUSTER COUNTKEYSINSLOT 12182")).isEqualTo("1");
-        assertThat(client.run("CLUSTER GETKEYSINSLOT 12182 10")).isEqualTo("[\"{foo}2\"]");
-        assertThat(client.run("CLUSTER COUNTKEYSINSLOT 16384")).isEqualTo("(error) ERR Invalid slot");
-        assertThat(client.run("CLUSTER GETKEYSINSLOT 1 -1")).isEqualTo("(error) ERR Invalid slot or number of keys");
     }
 
     @Test

@@ -49,9 +49,9 @@ final class FaultyNodes implements AutoCloseable {
         return names(cluster::port);
     }
 
-    /** Returns each node's host name and Redis port. */
+    /** Returns each node's host name and cluster-mode port. */
     List<String> redisNames() {
-        return names(cluster::respPort);
+        return names(cluster::clusterModePort);
     }
 
     private List<String> names(IntUnaryOperator port) {

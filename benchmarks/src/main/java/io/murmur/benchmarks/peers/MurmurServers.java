@@ -39,7 +39,7 @@ final class MurmurServers implements Servers {
                 NAME + "-quorum",
                 servers,
                 (running, maxInFlight) -> RedisDriver.client(
-                        List.of("cluster", "user=default?level=quorum"), ((Nodes) running).respAddresses()));
+                        List.of("cluster", "user=default?level=quorum"), ((Nodes) running).clusterModeAddresses()));
         return Stream.concat(javaClients, Stream.of(lettuce)).toList();
     }
 
@@ -115,8 +115,8 @@ final class MurmurServers implements Servers {
             return each(cluster::address);
         }
 
-        List<String> respAddresses() {
-            return each(node -> "127.0.0.1:" + cluster.respPort(node));
+        List<String> clusterModeAddresses() {
+            return each(node -> "127.0.0.1:" + cluster.clusterModePort(node));
         }
 
         @Override

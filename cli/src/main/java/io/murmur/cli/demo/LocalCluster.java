@@ -6,6 +6,7 @@ import com.google.common.collect.Streams;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.model.Invariants;
+import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.memory.MappedFileReleaser;
 import java.io.File;
 import java.io.IOException;
@@ -257,6 +258,11 @@ public class LocalCluster implements AutoCloseable {
     /** Returns the node's port for Redis clients. */
     public int respPort(int node) {
         return port(node) + RESP_OFFSET;
+    }
+
+    /** Returns a node's default port for Redis cluster clients. */
+    public int clusterModePort(int node) {
+        return respPort(node) + ConfigurationReader.CLUSTER_MODE_PORT_OFFSET;
     }
 
     /** Returns the address of the node's host. */

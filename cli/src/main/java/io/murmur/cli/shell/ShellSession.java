@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +37,7 @@ final class ShellSession implements Closeable {
         }
     }
 
-    /** Lists the other nodes. CLUSTER SLOTS would give their cluster-mode ports, where KEYS covers only some slots. */
-    private static final List<byte[]> OTHER_NODES =
-            List.of(ShellWords.bytes("SENTINEL"), ShellWords.bytes("SENTINELS"), ShellWords.bytes("mymaster"));
+    private static final List<byte[]> LIST_NODES = List.of(ShellWords.bytes("MURMUR"), ShellWords.bytes("NODES"));
 
     /** Commands that change connection state and are replayed after reconnecting. */
     private static final Set<String> STATE_COMMANDS =
@@ -102,7 +99,7 @@ final class ShellSession implements Closeable {
             }
         }
         known.add(address);
-        known.addAll(nodes(fresh.call(OTHER_NODES)));
+        known.addAll(nodes(fresh.call(LIST_NODES)));
     }
 
     /**
@@ -215,13 +212,13 @@ final class ShellSession implements Closeable {
         return STATE_COMMANDS.contains(both) ? both : first;
     }
 
-    /** Returns the addresses in a reply to {@code SENTINEL SENTINELS}, or an empty list for any other reply. */
-    static List<Address> nodes(ServerReply sentinels) {
+    /** Returns the addresses in a reply to {@code MURMUR NODES}, or an empty list for any other reply. */
+    static List<Address> nodes(ServerReply reply) {
         List<Address> nodes = new ArrayList<>();
-        if (sentinels instanceof ServerReply.ArrayReply all) {
+        if (reply instanceof ServerReply.ArrayReply all) {
             for (ServerReply node : all.items()) {
-                String host = field(node, "ip");
-                Integer port = Ints.tryParse(field(node, "port"));
+                String host = field(node, 0);
+                Integer port = Ints.tryParse(field(node, 1));
                 if (!host.isEmpty() && port != null && port > 0 && port < 65_536) {
                     nodes.add(new Address(host, port));
                 }
@@ -230,23 +227,12 @@ final class ShellSession implements Closeable {
         return nodes;
     }
 
-    /** Returns a string field of a map, which RESP2 sends as an array, or an empty string if there is none. */
-    private static String field(ServerReply reply, String name) {
-        List<ServerReply> items = switch (reply) {
-            case ServerReply.ArrayReply array -> array.items();
-            case ServerReply.MapReply map ->
-                map.pairs().stream()
-                        .flatMap(pair -> Stream.of(pair.getKey(), pair.getValue()))
-                        .toList();
-            default -> List.of();
-        };
-        for (int index = 0; index + 1 < items.size(); index += 2) {
-            if (items.get(index) instanceof ServerReply.Bulk key
-                    && ShellWords.text(key.bytes()).equals(name)
-                    && items.get(index + 1) instanceof ServerReply.Bulk value) {
-                return ShellWords.text(value.bytes());
-            }
-        }
-        return "";
+    /** Returns a string element of an array, or an empty string if there is none. */
+    private static String field(ServerReply reply, int index) {
+        return reply instanceof ServerReply.ArrayReply array
+                        && index < array.items().size()
+                        && array.items().get(index) instanceof ServerReply.Bulk value
+                ? ShellWords.text(value.bytes())
+                : "";
     }
 }

@@ -61,7 +61,7 @@ final class FakeServer implements AutoCloseable {
     /** Returns the received commands, excluding the handshake. */
     List<String> commands() {
         return received.stream()
-                .filter(command -> !command.startsWith("HELLO") && !command.startsWith("SENTINEL"))
+                .filter(command -> !command.startsWith("HELLO") && !command.startsWith("MURMUR NODES"))
                 .toList();
     }
 

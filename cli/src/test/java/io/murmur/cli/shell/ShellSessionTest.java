@@ -44,12 +44,10 @@ class ShellSessionTest {
         return session.call(words(command));
     }
 
-    /** Connects to the first server, which lists the second one as a sentinel. */
+    /** Connects to the first server, which lists the second one. */
     private void discoverBothNodes() throws IOException {
         String port = Integer.toString(second.address().port());
-        first.reply(
-                "SENTINEL SENTINELS",
-                "*1\r\n%2\r\n$2\r\nip\r\n$9\r\n127.0.0.1\r\n$4\r\nport\r\n$" + port.length() + "\r\n" + port + "\r\n");
+        first.reply("MURMUR NODES", "*1\r\n*2\r\n$9\r\n127.0.0.1\r\n$" + port.length() + "\r\n" + port + "\r\n");
         session.connect();
     }
 
@@ -228,17 +226,17 @@ class ShellSessionTest {
     }
 
     @Test
-    void parsesNodesFromSentinels() {
-        ServerReply sentinels = new ServerReply.ArrayReply(
+    void parsesNodes() {
+        ServerReply reply = new ServerReply.ArrayReply(
                 List.of(node("10.0.0.1", "7"), node("10.0.0.2", "70000"), node("", "7"), new ServerReply.Nil()));
 
-        assertThat(ShellSession.nodes(sentinels)).containsExactly(new Address("10.0.0.1", 7));
+        assertThat(ShellSession.nodes(reply)).containsExactly(new Address("10.0.0.1", 7));
         assertThat(ShellSession.nodes(new ServerReply.ErrorReply("ERR unknown command")))
                 .isEmpty();
     }
 
     private static ServerReply node(String host, String port) {
-        return new ServerReply.ArrayReply(List.of(bulk("ip"), bulk(host), bulk("port"), bulk(port)));
+        return new ServerReply.ArrayReply(List.of(bulk(host), bulk(port)));
     }
 
     private static ServerReply bulk(String text) {

@@ -116,16 +116,30 @@ public final class EmbeddedMurmur implements AutoCloseable {
     }
 
     /**
-     * Returns the port for Redis clients.
+     * Returns the port for standalone Redis clients.
      *
      * @throws IllegalStateException if the node was not started {@linkplain #startWithRedisPort() with a Redis port}
      */
     public int redisPort() {
-        if (node.respPort() == 0) {
+        return requireOpen(node.respPort());
+    }
+
+    /** Returns the port for Redis cluster clients, under the same condition as {@link #redisPort}. */
+    public int redisClusterPort() {
+        return requireOpen(node.clusterModePort());
+    }
+
+    /** Returns the port for Redis Sentinel clients, under the same condition as {@link #redisPort}. */
+    public int redisSentinelPort() {
+        return requireOpen(node.sentinelPort());
+    }
+
+    private static int requireOpen(int redisPort) {
+        if (redisPort == 0) {
             throw new IllegalStateException(
                     "this node has no port for Redis clients; use startWithRedisPort(), or set resp.enabled to true");
         }
-        return node.respPort();
+        return redisPort;
     }
 
     /** Returns a new client connected to this node. The caller must close it. */

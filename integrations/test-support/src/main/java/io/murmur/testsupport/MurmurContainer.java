@@ -4,7 +4,7 @@ import io.murmur.client.MurmurClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
-import java.util.List;
+import java.util.stream.Stream;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 
@@ -13,7 +13,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
  * is deleted when the container stops.
  *
  * <p>A node advertises its address to clients. The container therefore advertises the Docker host, and uses the same
- * two port numbers inside and outside, chosen from this machine's free ports.
+ * port numbers inside and outside, chosen from this machine's free ports.
  *
  * <pre>{@code
  * try (MurmurContainer murmur = new MurmurContainer("murmur:local")) {
@@ -30,6 +30,8 @@ public final class MurmurContainer extends GenericContainer<MurmurContainer> {
 
     private int port;
     private int redisPort;
+    private int redisClusterPort;
+    private int redisSentinelPort;
 
     /**
      * Creates a container without starting it. Configure the node with environment variables, such as
@@ -49,17 +51,25 @@ public final class MurmurContainer extends GenericContainer<MurmurContainer> {
 
     @Override
     protected void configure() {
-        try (ServerSocket one = new ServerSocket(0);
-                ServerSocket other = new ServerSocket(0)) {
-            port = one.getLocalPort();
-            redisPort = other.getLocalPort();
+        try (ServerSocket peers = new ServerSocket(0);
+                ServerSocket standalone = new ServerSocket(0);
+                ServerSocket cluster = new ServerSocket(0);
+                ServerSocket sentinel = new ServerSocket(0)) {
+            port = peers.getLocalPort();
+            redisPort = standalone.getLocalPort();
+            redisClusterPort = cluster.getLocalPort();
+            redisSentinelPort = sentinel.getLocalPort();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        setPortBindings(List.of(port + ":" + port, redisPort + ":" + redisPort));
+        setPortBindings(Stream.of(port, redisPort, redisClusterPort, redisSentinelPort)
+                .map(each -> each + ":" + each)
+                .toList());
         withEnv("MURMUR_ADVERTISED_HOST", getHost());
         withEnv("MURMUR_PORT", Integer.toString(port));
         withEnv("MURMUR_RESP_PORT", Integer.toString(redisPort));
+        withEnv("MURMUR_RESP_CLUSTER_MODE_PORT", Integer.toString(redisClusterPort));
+        withEnv("MURMUR_RESP_SENTINEL_PORT", Integer.toString(redisSentinelPort));
     }
 
     /** Returns the started node's seed address for Java clients, as {@code host:port}. */
@@ -67,9 +77,19 @@ public final class MurmurContainer extends GenericContainer<MurmurContainer> {
         return getHost() + ":" + port;
     }
 
-    /** Returns the started node's port for Redis clients, on {@link #getHost()}. */
+    /** Returns the started node's port for standalone Redis clients, on {@link #getHost()}. */
     public int redisPort() {
         return redisPort;
+    }
+
+    /** Returns the started node's port for Redis cluster clients. */
+    public int redisClusterPort() {
+        return redisClusterPort;
+    }
+
+    /** Returns the started node's port for Redis Sentinel clients. */
+    public int redisSentinelPort() {
+        return redisSentinelPort;
     }
 
     /** Returns a new client connected to the started node. The caller must close it. */

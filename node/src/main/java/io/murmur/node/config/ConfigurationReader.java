@@ -15,6 +15,8 @@ import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.memory.MemoryPlan;
 import io.murmur.redis.RespSettings;
+import io.murmur.redis.RespSettings.ExtraPort;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.SecuritySettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -45,7 +47,10 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigurationReader {
 
     /** Redis Cluster also uses its port plus this number, so firewalls and network policies often allow it. */
-    private static final int CLUSTER_MODE_PORT_OFFSET = 10_000;
+    public static final int CLUSTER_MODE_PORT_OFFSET = 10_000;
+
+    /** The distance between the default ports of Redis and Redis Sentinel. */
+    public static final int SENTINEL_PORT_OFFSET = 20_000;
 
     /** Linux assigns ports from here to outgoing connections, so a fixed port could be in use at startup. */
     private static final int FIRST_EPHEMERAL_PORT = 32_768;
@@ -337,14 +342,11 @@ public final class ConfigurationReader {
             }
             return named;
         });
-        int port = number(Setting.RESP_PORT, 0, 65535);
-        int externalClusterModePort = number(Setting.EXTERNAL_RESP_CLUSTER_MODE_PORT, 0, 65535);
+        boolean isCombined = get(Setting.RESP_COMBINED_PORT, Setting::parseBoolean);
         return new RespSettings(
-                port,
-                clusterModePort(port),
-                raw(Setting.RESP_CLUSTER_MODE_PORT).isBlank(),
-                // Where ports are mapped one by one, only the mapped Redis port is known to be reachable.
-                externalClusterModePort == 0 ? number(Setting.EXTERNAL_RESP_PORT, 0, 65535) : externalClusterModePort,
+                number(Setting.RESP_PORT, 0, 65535),
+                isCombined,
+                extraPorts(isCombined),
                 cache,
                 number(Setting.RESP_MAX_CONNECTIONS, 1, 1_000_000),
                 get(Setting.RESP_CACHE_BY_PREFIX, Setting::parseBoolean),
@@ -359,16 +361,31 @@ public final class ConfigurationReader {
                 memory.heapBytes());
     }
 
-    private OptionalInt clusterModePort(int respPort) {
-        String text = raw(Setting.RESP_CLUSTER_MODE_PORT).strip();
-        if (text.isEmpty()) {
-            int port = respPort + CLUSTER_MODE_PORT_OFFSET;
-            return OptionalInt.of(respPort == 0 || port >= FIRST_EPHEMERAL_PORT ? 0 : port);
+    private List<ExtraPort> extraPorts(boolean isCombined) {
+        int externalCluster = number(Setting.EXTERNAL_RESP_CLUSTER_MODE_PORT, 0, 65535);
+        if (externalCluster == 0 && isCombined) {
+            // Where ports are mapped one by one, only the mapped Redis port is known to be reachable.
+            externalCluster = number(Setting.EXTERNAL_RESP_PORT, 0, 65535);
         }
+        int externalSentinel = number(Setting.EXTERNAL_RESP_SENTINEL_PORT, 0, 65535);
+        List<ExtraPort> ports = new ArrayList<>();
+        extraPort(ServerMode.CLUSTER, Setting.RESP_CLUSTER_MODE_PORT, CLUSTER_MODE_PORT_OFFSET, externalCluster)
+                .ifPresent(ports::add);
+        extraPort(ServerMode.SENTINEL, Setting.RESP_SENTINEL_PORT, SENTINEL_PORT_OFFSET, externalSentinel)
+                .ifPresent(ports::add);
+        return List.copyOf(ports);
+    }
+
+    private Optional<ExtraPort> extraPort(ServerMode mode, Setting setting, int defaultOffset, int externalPort) {
+        String text = raw(setting).strip();
         // YAML 1.1 tools, such as Helm, turn an unquoted 'off' into 'false'.
-        return text.equalsIgnoreCase("off") || text.equals("false")
-                ? OptionalInt.empty()
-                : OptionalInt.of(number(Setting.RESP_CLUSTER_MODE_PORT, 0, 65535));
+        if (text.equalsIgnoreCase("off") || text.equals("false")) {
+            return Optional.empty();
+        }
+        int respPort = number(Setting.RESP_PORT, 0, 65535);
+        int derived = respPort == 0 || respPort + defaultOffset >= FIRST_EPHEMERAL_PORT ? 0 : respPort + defaultOffset;
+        int port = text.isEmpty() ? derived : number(setting, 0, 65535);
+        return Optional.of(new ExtraPort(mode, setting.key(), port, text.isEmpty(), externalPort));
     }
 
     private @Nullable ExternalAddress external() {
@@ -376,7 +393,8 @@ public final class ConfigurationReader {
         int respPort = number(Setting.EXTERNAL_RESP_PORT, 0, 65535);
         int httpPort = number(Setting.EXTERNAL_HTTP_PORT, 0, 65535);
         int clusterModePort = number(Setting.EXTERNAL_RESP_CLUSTER_MODE_PORT, 0, 65535);
-        if (raw(Setting.EXTERNAL_HOST).isBlank() && port + respPort + clusterModePort + httpPort == 0) {
+        int sentinelPort = number(Setting.EXTERNAL_RESP_SENTINEL_PORT, 0, 65535);
+        if (raw(Setting.EXTERNAL_HOST).isBlank() && port + respPort + clusterModePort + sentinelPort + httpPort == 0) {
             return null;
         }
         return get(Setting.EXTERNAL_HOST, text -> {

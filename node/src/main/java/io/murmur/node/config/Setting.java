@@ -30,13 +30,22 @@ public enum Setting {
                     + " data directory as http-token"),
     HTTP_TOKEN_FILE("http.token-file", "", "file that contains the HTTP token; an alternative to 'http.token'"),
     RESP_ENABLED("resp.enabled", "true", "whether to accept Redis clients"),
-    RESP_PORT("resp.port", "6379", "the port for Redis clients, on 'host'; 0 picks a free port"),
+    RESP_PORT("resp.port", "6379", "the port for standalone Redis clients, on 'host'; 0 picks a free port"),
     RESP_CLUSTER_MODE_PORT(
             "resp.cluster-mode-port",
             "",
-            "the port to which Redis cluster clients are directed, on 'host'; 0 picks a free port, and 'off' leaves"
-                    + " them on 'resp.port'; by default 'resp.port' + 10000 if that is below 32768 and not in use,"
-                    + " or else a free port"),
+            "the port for Redis cluster clients, on 'host', or 'off'; 0 picks a free port; by default 'resp.port'"
+                    + " + 10000 if that is below 32768 and not in use, or else a free port"),
+    RESP_SENTINEL_PORT(
+            "resp.sentinel-port",
+            "",
+            "the port for Redis Sentinel clients, on 'host', or 'off'; 0 picks a free port; by default 'resp.port'"
+                    + " + 20000 if that is below 32768 and not in use, or else a free port"),
+    RESP_COMBINED_PORT(
+            "resp.combined-port",
+            "false",
+            "whether 'resp.port' also serves cluster and Sentinel clients, as in release 0.2.0; clients that detect"
+                    + " the kind of server then treat it as a cluster"),
     RESP_CACHE("resp.cache", "default", "the cache that Redis clients use unless they select another"),
     RESP_SERIAL_LEVEL(
             "resp.serial-level",
@@ -71,7 +80,11 @@ public enum Setting {
             "external.resp-cluster-mode-port",
             "0",
             "the port on 'external.host' that leads to 'resp.cluster-mode-port'; 0 means 'external.resp-port' if"
-                    + " that is set, or else the same number"),
+                    + " that and 'resp.combined-port' are set, or else the same number"),
+    EXTERNAL_RESP_SENTINEL_PORT(
+            "external.resp-sentinel-port",
+            "0",
+            "the port on 'external.host' that leads to 'resp.sentinel-port'; 0 means the same number"),
     EXTERNAL_HTTP_PORT(
             "external.http-port",
             "0",

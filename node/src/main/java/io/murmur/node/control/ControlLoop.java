@@ -2,7 +2,7 @@ package io.murmur.node.control;
 
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Loop;
-import io.murmur.cluster.message.ClusterModePorts;
+import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointStatus;
@@ -138,7 +138,8 @@ public final class ControlLoop implements MembershipListener {
             Server inboundServer,
             int httpPort,
             int respPort,
-            @Nullable ClusterModePorts clusterModePorts,
+            @Nullable AdvertisedPorts clusterModePorts,
+            @Nullable AdvertisedPorts sentinelPorts,
             LoadMeter meter,
             BooleanSupplier hasFault) {
         Ring storedRing = engine.get().ring();
@@ -183,7 +184,8 @@ public final class ControlLoop implements MembershipListener {
                                 Release.VERSION,
                                 ClusterVersion.SUPPORTED,
                                 configuration.external(),
-                                clusterModePorts));
+                                clusterModePorts,
+                                sentinelPorts));
             } catch (IOException e) {
                 onJoinRejected(String.valueOf(e.getMessage()));
             }

@@ -1,6 +1,6 @@
 package io.murmur.node.redis;
 
-import io.murmur.cluster.message.ClusterModePorts;
+import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
@@ -110,7 +110,8 @@ public final class ClusterAdapter implements ClusterBackend {
                 nodes.put(member.id(), new RedisTopology.NodeEndpoint(member, 0, isAlive, 0));
             }
         }
-        Map<NodeId, ClusterModePorts> clusterModePorts = new HashMap<>();
+        Map<NodeId, AdvertisedPorts> clusterModePorts = new HashMap<>();
+        Map<NodeId, AdvertisedPorts> sentinelPorts = new HashMap<>();
         for (EndpointView endpoint : view.endpoints()) {
             NodeId id = endpoint.state().digest().node();
             Member gossiped = endpoint.state().attributes().member();
@@ -134,12 +135,16 @@ public final class ClusterAdapter implements ClusterBackend {
                                 serves,
                                 endpoint.state().attributes().status() == EndpointStatus.STOPPING,
                                 endpoint.state().digest().generation()));
-                ClusterModePorts ports = endpoint.state().attributes().clusterMode();
+                AdvertisedPorts ports = endpoint.state().attributes().clusterMode();
                 if (ports != null) {
                     clusterModePorts.put(id, ports);
                 }
+                AdvertisedPorts sentinel = endpoint.state().attributes().sentinel();
+                if (sentinel != null) {
+                    sentinelPorts.put(id, sentinel);
+                }
             }
         }
-        return new RedisTopology(self, ring, nodes, view.externalAddresses(), clusterModePorts);
+        return new RedisTopology(self, ring, nodes, view.externalAddresses(), clusterModePorts, sentinelPorts);
     }
 }

@@ -19,11 +19,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
 
 /** Gives the Redis server this node's configuration and statistics. */
-public record NodeInfoAdapter(
-        Profile profile, Clock clock, Caches caches, Engine engine, BooleanSupplier readiness, IntSupplier port)
+public record NodeInfoAdapter(Profile profile, Clock clock, Caches caches, Engine engine, BooleanSupplier readiness)
         implements NodeInfo {
 
     /** Returns the properties of a node that do not change while it runs. */
@@ -39,11 +37,6 @@ public record NodeInfoAdapter(
                 configuration.limits(),
                 configuration.readTimeout(),
                 configuration.writeTimeout());
-    }
-
-    @Override
-    public int respPort() {
-        return port.getAsInt();
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.murmur.model.CacheSizeLimit;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.node.memory.MemoryPlan;
-import io.murmur.redis.RespSettings;
+import io.murmur.redis.RespSettings.ExtraPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -298,23 +299,27 @@ class ConfigurationReaderTest {
     }
 
     @Test
-    void derivesClusterModePortsFromRedisPorts() {
-        assertThat(resp().clusterModePort()).hasValue(16_379);
-        assertThat(resp("resp.port", "0").clusterModePort()).hasValue(0);
-        assertThat(resp("resp.port", "22768").clusterModePort()).hasValue(0);
-        assertThat(resp("resp.cluster-mode-port", "7000").clusterModePort()).hasValue(7000);
-        assertThat(resp("resp.cluster-mode-port", "off").clusterModePort()).isEmpty();
+    void derivesExtraPortsFromRedisPorts() {
+        assertThat(ports(ExtraPort::port)).containsExactly(16_379, 26_379);
+        assertThat(ports(ExtraPort::port, "resp.port", "0")).containsExactly(0, 0);
+        assertThat(ports(ExtraPort::port, "resp.port", "12768")).containsExactly(22_768, 0);
+        assertThat(ports(ExtraPort::port, "resp.cluster-mode-port", "off", "resp.sentinel-port", "7000"))
+                .containsExactly(7000);
 
-        assertThat(resp("external.host", "a").externalClusterModePort()).isZero();
-        assertThat(resp("external.host", "a", "external.resp-port", "1").externalClusterModePort())
-                .isEqualTo(1);
-        assertThat(resp("external.host", "a", "external.resp-port", "1", "external.resp-cluster-mode-port", "2")
-                        .externalClusterModePort())
-                .isEqualTo(2);
+        assertThat(externalPorts("resp.combined-port", "false")).containsExactly(0, 0);
+        assertThat(externalPorts("resp.combined-port", "true")).containsExactly(1, 0);
+        assertThat(externalPorts("external.resp-cluster-mode-port", "2")).containsExactly(2, 0);
+        assertThat(externalPorts("external.resp-sentinel-port", "3")).containsExactly(0, 3);
     }
 
-    private RespSettings resp(String... settings) {
-        return Objects.requireNonNull(flags(settings).resp());
+    private List<Integer> externalPorts(String setting, String value) {
+        return ports(ExtraPort::externalPort, "external.host", "a", "external.resp-port", "1", setting, value);
+    }
+
+    private List<Integer> ports(Function<ExtraPort, Integer> number, String... settings) {
+        return Objects.requireNonNull(flags(settings).resp()).extraPorts().stream()
+                .map(number)
+                .toList();
     }
 
     @Test

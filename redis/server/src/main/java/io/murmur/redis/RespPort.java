@@ -2,6 +2,7 @@ package io.murmur.redis;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.datatypes.waiting.KeyWaiters;
 import io.murmur.model.CacheSettings;
@@ -54,17 +55,21 @@ import io.murmur.redis.server.RespServer;
 import io.murmur.redis.server.SocketKeeper;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.Security;
 import io.murmur.security.audit.AuditLog;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -74,6 +79,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Redis server of one node: assembles the commands and the network server on top of a {@link Backend}.
@@ -82,6 +89,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RespPort implements RespServer.Host {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RespPort.class);
 
     /** Interval between checks for failed nodes, expired tracked keys and throughput. */
     private static final long CHECK_INTERVAL_MILLIS = CommandObserver.TICK_MILLIS;
@@ -172,30 +181,34 @@ public final class RespPort implements RespServer.Host {
     private Commands createCommands(Databases databases, @Nullable Security security, CommandAudit audit) {
         Supplier<RespServer> port = () -> Objects.requireNonNull(server());
         KeyWaiters waiters = backend.data().waiters();
+        SentinelCommands sentinel = new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis);
         CommandHandlers handlers = new CommandHandlers();
         handlers.addAll(List.of(
                 new ConnectionCommands(node.caches(), databases, security, this::channels, audit),
                 new ClientCommands(port::get),
-                new ServerCommands(node, port::get, this::statistics, backend.cluster()),
+                new ServerCommands(node, port::get, this::statistics, backend.cluster(), sentinel::info),
                 new MemoryCommands(keys, node, port::get),
                 new SlowLogCommands(this::statistics),
                 new LatencyCommands(this::statistics),
                 new MonitorCommand(this::statistics),
                 new HotKeysCommands(this::statistics),
-                new CommandIntrospection(this::commands),
+                new CommandIntrospection(mode -> port.get().commands(mode)),
                 new HelpCommands(),
                 new AclCommands(this::commands, auditLog.aclLog(), this, security),
                 new ClusterCommands(topologySource, backend.data()::visitLocalKeys),
-                new SentinelCommands(this::sentinelTopology, node.clock()::unixMillis),
+                sentinel,
                 new PubSubCommands(this::channels, backend.pubSub()::capacity),
-                new MurmurCommands(node.caches()),
+                new MurmurCommands(node.caches(), topologySource),
                 new WaitCommand(this::countReplicasWithVersion, this::isFsynced),
                 new TransactionCommands(keys),
                 scripts,
                 new StreamCommands(keys, waiters, node.profile().limits().maxFlatBytes())));
         handlers.addAll(DataCommands.of(keys, databases, maxValueBytes(), waiters, this::accessCount, new Random()));
         handlers.checkComplete();
-        return new Commands(handlers.commands().stream().map(audit::audited).toList());
+        return new Commands(handlers.commands().stream()
+                .map(ClusterCommands::requiringClusterMode)
+                .map(audit::audited)
+                .toList());
     }
 
     private long accessCount(byte[] key) {
@@ -206,29 +219,71 @@ public final class RespPort implements RespServer.Host {
         return server;
     }
 
+    /** Binds ports on the node's address. */
+    public interface Binder {
+
+        /** Binds a port, or throws an exception that names its setting. */
+        Channel bind(ServerBootstrap bootstrap, int port, String setting) throws IOException;
+    }
+
     /**
      * Opens the ports and starts the periodic checks.
      *
      * @param loops the event loops that serve the connections
-     * @param clusterModeBinding binds the port for cluster clients; null if there is none
      * @param timer runs the periodic checks, which are short
      * @param worker computes slot maps, which takes too long for an event loop
      */
     public void listen(
             EventLoopGroup acceptor,
             EventLoopGroup loops,
-            RespServer.Binding binding,
-            RespServer.@Nullable Binding clusterModeBinding,
+            Binder binder,
             ScheduledExecutorService timer,
             Executor worker)
             throws IOException {
-        server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, binding, clusterModeBinding);
+        Map<ServerMode, RespServer.Binding> bindings = new LinkedHashMap<>();
+        bindings.put(settings.mode(), bootstrap -> binder.bind(bootstrap, settings.port(), "resp.port"));
+        settings.extraPorts().forEach(extra -> bindings.put(extra.mode(), bootstrap -> bind(binder, bootstrap, extra)));
+        server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, bindings);
         timer.scheduleWithFixedDelay(
                 () -> runPeriodicChecks(worker), CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         Thread.ofPlatform().daemon().name("warm-up").start(() -> {
             MemoryCommands.warmUp();
             scripts.warmUp();
         });
+    }
+
+    /** Binds an extra port. A port that the operator has not chosen must not prevent the start. */
+    private static Channel bind(Binder binder, ServerBootstrap bootstrap, RespSettings.ExtraPort extra)
+            throws IOException {
+        try {
+            return binder.bind(bootstrap, extra.port(), extra.setting());
+        } catch (IOException e) {
+            if (!extra.isDefault()) {
+                throw e;
+            }
+            Channel free = binder.bind(bootstrap, 0, extra.setting());
+            LOG.warn(
+                    "{}; until then, Redis {} clients use {}",
+                    e.getMessage(),
+                    extra.mode().text(),
+                    free.localAddress());
+            return free;
+        }
+    }
+
+    /** Returns the number of the Redis port, or 0 if it is not bound. */
+    public int port() {
+        return server.port(settings.mode());
+    }
+
+    /** Returns the numbers to advertise for a bound extra port, or null if it is disabled. */
+    public @Nullable AdvertisedPorts advertisedPorts(ServerMode mode) {
+        int port = server.port(mode);
+        return settings.extraPorts().stream()
+                .filter(extra -> extra.mode() == mode)
+                .map(extra -> new AdvertisedPorts(port, extra.externalPort() == 0 ? port : extra.externalPort()))
+                .findAny()
+                .orElse(null);
     }
 
     /** Samples statistics, expires tracked keys, and checks the topology for failed nodes and changed slot maps. */

@@ -3,15 +3,15 @@ package io.murmur.redis;
 import io.murmur.cluster.HeapShare;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
-import java.util.OptionalInt;
+import io.murmur.redis.session.ServerMode;
+import java.util.List;
 
 /**
- * Configuration of the Redis port.
+ * Configuration of the Redis ports.
  *
  * @param port the TCP port, or 0 to pick a free port
- * @param clusterModePort the port for cluster clients, 0 to pick a free port, or empty if they use {@code port}
- * @param isClusterModePortDefault whether that port was not configured, so that a free port may replace it
- * @param externalClusterModePort the port that external cluster clients are given, or 0 for {@code clusterModePort}
+ * @param isCombined whether {@code port} also serves cluster and Sentinel clients
+ * @param extraPorts the cluster-mode port and the Sentinel port, unless they are disabled
  * @param cache the default cache of a new connection
  * @param maxConnections the maximum number of concurrent connections
  * @param routesByPrefix whether a key with the prefix {@code name:} is stored in the cache of that name
@@ -21,12 +21,27 @@ import java.util.OptionalInt;
  */
 public record RespSettings(
         int port,
-        OptionalInt clusterModePort,
-        boolean isClusterModePortDefault,
-        int externalClusterModePort,
+        boolean isCombined,
+        List<ExtraPort> extraPorts,
         CacheSettings cache,
         int maxConnections,
         boolean routesByPrefix,
         boolean holdsSockets,
         Consistency serialLevel,
-        long heapBytes) {}
+        long heapBytes) {
+
+    /**
+     * A port for cluster clients or for Sentinel clients.
+     *
+     * @param setting the name of the port's setting, for error messages
+     * @param port the TCP port, or 0 to pick a free port
+     * @param isDefault whether the port was not configured, so that a free port may replace it
+     * @param externalPort the port that external clients are given, or 0 for the listening port
+     */
+    public record ExtraPort(ServerMode mode, String setting, int port, boolean isDefault, int externalPort) {}
+
+    /** Returns the kind of server that {@link #port} presents. */
+    public ServerMode mode() {
+        return isCombined ? ServerMode.COMBINED : ServerMode.STANDALONE;
+    }
+}

@@ -183,7 +183,8 @@ public final class Pages {
 
     @Page.Imports({"io.lettuce.core.*", "io.lettuce.core.cluster.*", "io.lettuce.core.cluster.models.partitions.*"})
     public static class FailoverPage extends Page {
-        public final RedisClusterClient client = closeLater(RedisClusterClient.create(redisUri()));
+        public final RedisClusterClient client = closeLater(RedisClusterClient.create(
+                "redis://127.0.0.1:" + GuideSamplesTest.node().redisClusterPort()));
 
         @Override
         protected void verify() {

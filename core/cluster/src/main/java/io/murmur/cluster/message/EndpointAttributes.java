@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param versions the cluster versions that the node supports
  * @param external the address for clients outside the nodes' network, or null
  * @param clusterMode the ports for Redis cluster clients, or null if they use {@code respPort}
+ * @param sentinel the ports for Sentinel clients, or null if there are none or the cluster version is below 6
  */
 public record EndpointAttributes(
         Member member,
@@ -27,7 +28,8 @@ public record EndpointAttributes(
         String release,
         VersionRange versions,
         @Nullable ExternalAddress external,
-        @Nullable ClusterModePorts clusterMode) {
+        @Nullable AdvertisedPorts clusterMode,
+        @Nullable AdvertisedPorts sentinel) {
 
     public EndpointAttributes {
         if (httpPort < 0 || httpPort > 65535) {
@@ -41,7 +43,7 @@ public record EndpointAttributes(
         }
     }
 
-    /** Creates the attributes of a node without an external address or a cluster-mode port. */
+    /** Creates the attributes of a node without an external address, a cluster-mode port or a Sentinel port. */
     public EndpointAttributes(
             Member member,
             int httpPort,
@@ -50,19 +52,21 @@ public record EndpointAttributes(
             EndpointLoad load,
             String release,
             VersionRange versions) {
-        this(member, httpPort, respPort, status, load, release, versions, null, null);
+        this(member, httpPort, respPort, status, load, release, versions, null, null, null);
     }
 
     public EndpointAttributes withStatus(EndpointStatus next) {
-        return new EndpointAttributes(member, httpPort, respPort, next, load, release, versions, external, clusterMode);
+        return new EndpointAttributes(
+                member, httpPort, respPort, next, load, release, versions, external, clusterMode, sentinel);
     }
 
     public EndpointAttributes withLoad(EndpointLoad next) {
         return new EndpointAttributes(
-                member, httpPort, respPort, status, next, release, versions, external, clusterMode);
+                member, httpPort, respPort, status, next, release, versions, external, clusterMode, sentinel);
     }
 
-    public EndpointAttributes withClusterMode(@Nullable ClusterModePorts next) {
-        return new EndpointAttributes(member, httpPort, respPort, status, load, release, versions, external, next);
+    public EndpointAttributes withSentinel(@Nullable AdvertisedPorts next) {
+        return new EndpointAttributes(
+                member, httpPort, respPort, status, load, release, versions, external, clusterMode, next);
     }
 }

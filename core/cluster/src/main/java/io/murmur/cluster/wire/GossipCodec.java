@@ -2,7 +2,7 @@ package io.murmur.cluster.wire;
 
 import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
 
-import io.murmur.cluster.message.ClusterModePorts;
+import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointState;
@@ -28,6 +28,9 @@ public final class GossipCodec {
 
     /** The bit of the status byte that announces cluster-mode ports, which follow any external address. */
     private static final int HAS_CLUSTER_MODE = 0x20;
+
+    /** The bit of the status byte that announces Sentinel ports, which come last. */
+    private static final int HAS_SENTINEL = 0x10;
 
     private GossipCodec() {}
 
@@ -71,10 +74,12 @@ public final class GossipCodec {
         out.writeCount(attributes.httpPort(), MAX_PORT);
         out.writeCount(attributes.respPort(), MAX_PORT);
         ExternalAddress external = attributes.external();
-        ClusterModePorts clusterMode = attributes.clusterMode();
+        AdvertisedPorts clusterMode = attributes.clusterMode();
+        AdvertisedPorts sentinel = attributes.sentinel();
         out.writeByte(STATUSES.indexOf(attributes.status())
                 | (external == null ? 0 : HAS_EXTERNAL)
-                | (clusterMode == null ? 0 : HAS_CLUSTER_MODE));
+                | (clusterMode == null ? 0 : HAS_CLUSTER_MODE)
+                | (sentinel == null ? 0 : HAS_SENTINEL));
         PeerFormat.writeEndpointLoad(out, attributes.load());
         out.writeText(attributes.release(), Member.MAX_TEXT_BYTES);
         FieldCodec.writeVersions(out, attributes.versions());
@@ -82,7 +87,10 @@ public final class GossipCodec {
             PeerFormat.writeExternalAddress(out, external);
         }
         if (clusterMode != null) {
-            PeerFormat.writeClusterModePorts(out, clusterMode);
+            PeerFormat.writeAdvertisedPorts(out, clusterMode);
+        }
+        if (sentinel != null) {
+            PeerFormat.writeAdvertisedPorts(out, sentinel);
         }
     }
 
@@ -99,7 +107,7 @@ public final class GossipCodec {
         int httpPort = in.readCount(MAX_PORT);
         int respPort = in.readCount(MAX_PORT);
         int statusByte = in.readCount(Byte.MAX_VALUE);
-        int status = statusByte & ~(HAS_EXTERNAL | HAS_CLUSTER_MODE);
+        int status = statusByte & ~(HAS_EXTERNAL | HAS_CLUSTER_MODE | HAS_SENTINEL);
         if (status >= STATUSES.size()) {
             throw new MalformedException("unknown node status: " + status);
         }
@@ -114,7 +122,8 @@ public final class GossipCodec {
                         in.readText(Member.MAX_TEXT_BYTES),
                         FieldCodec.readVersions(in),
                         (statusByte & HAS_EXTERNAL) == 0 ? null : PeerFormat.readExternalAddress(in),
-                        (statusByte & HAS_CLUSTER_MODE) == 0 ? null : PeerFormat.readClusterModePorts(in)));
+                        (statusByte & HAS_CLUSTER_MODE) == 0 ? null : PeerFormat.readAdvertisedPorts(in),
+                        (statusByte & HAS_SENTINEL) == 0 ? null : PeerFormat.readAdvertisedPorts(in)));
     }
 
     private static int varintBytes(long value) {

@@ -1,6 +1,6 @@
 package io.murmur.cluster.wire;
 
-import io.murmur.cluster.message.ClusterModePorts;
+import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.cluster.message.PeerMessage;
@@ -29,7 +29,7 @@ import io.murmur.protocol.wire.WireWriter;
         name = "PeerFormat",
         messages = {ClientRequest.class, ClientReply.class, PeerMessage.class, Handshake.class},
         parts = {
-            ClusterModePorts.class,
+            AdvertisedPorts.class,
             EndpointLoad.class,
             ExternalAddress.class,
             PeerReply.AcknowledgedCells.class,

@@ -10,6 +10,7 @@ import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.api.EffectiveConfig;
 import io.murmur.redis.server.RespServer;
+import io.murmur.redis.session.ServerMode;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -48,16 +49,17 @@ final class ConfigEndpoints implements HttpEndpointGroup {
             case ADVERTISED_HOST -> configuration.advertisedHost();
             case HTTP_PORT -> Integer.toString(node.httpPort());
             case RESP_PORT -> node.respServer() == null ? configured.displayValue() : Integer.toString(node.respPort());
-            case RESP_CLUSTER_MODE_PORT -> {
-                RespServer resp = node.respServer();
-                yield resp == null || resp.clusterModePort() == 0
-                        ? configured.displayValue()
-                        : Integer.toString(resp.clusterModePort());
-            }
+            case RESP_CLUSTER_MODE_PORT -> boundPort(ServerMode.CLUSTER, configured);
+            case RESP_SENTINEL_PORT -> boundPort(ServerMode.SENTINEL, configured);
             case INITIAL_NODES -> Integer.toString(configuration.initialNodes());
             case SHARDS -> Integer.toString(configuration.shards());
             default -> configured.displayValue();
         };
+    }
+
+    private String boundPort(ServerMode mode, SettingValue configured) {
+        RespServer resp = node.respServer();
+        return resp == null || resp.port(mode) == 0 ? configured.displayValue() : Integer.toString(resp.port(mode));
     }
 
     private ObjectNode version() {

@@ -25,9 +25,6 @@ public interface NodeInfo {
     /** Returns the cache definitions, which change while the node runs. */
     Caches caches();
 
-    /** Returns the port on which the Redis server listens. */
-    int respPort();
-
     /** Returns whether the node reports itself ready for clients. */
     boolean isReady();
 

@@ -1,11 +1,12 @@
 package io.murmur.redis.backend;
 
-import io.murmur.cluster.message.ClusterModePorts;
+import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -20,17 +21,19 @@ import org.jspecify.annotations.Nullable;
  * @param endpoints the status of each ring member, of each node known to be joining, and of this node if it has a ring
  * @param externalAddresses the addresses for clients outside the nodes' network
  * @param clusterModePorts the ports for cluster clients, of the nodes that have published them
+ * @param sentinelPorts the same for Sentinel clients
  */
 public record RedisTopology(
         NodeId self,
         @Nullable Ring ring,
         Map<NodeId, NodeEndpoint> endpoints,
         Map<NodeId, ExternalAddress> externalAddresses,
-        Map<NodeId, ClusterModePorts> clusterModePorts) {
+        Map<NodeId, AdvertisedPorts> clusterModePorts,
+        Map<NodeId, AdvertisedPorts> sentinelPorts) {
 
-    /** Creates a topology without external addresses or cluster-mode ports. */
+    /** Creates a topology without external addresses, cluster-mode ports or Sentinel ports. */
     public RedisTopology(NodeId self, @Nullable Ring ring, Map<NodeId, NodeEndpoint> endpoints) {
-        this(self, ring, endpoints, Map.of(), Map.of());
+        this(self, ring, endpoints, Map.of(), Map.of(), Map.of());
     }
 
     /**
@@ -74,6 +77,11 @@ public record RedisTopology(
             return RedisTopology.id(member.id());
         }
 
+        /** Returns {@code host:port} as Redis does, without brackets around an IPv6 address. */
+        public String address() {
+            return member.host() + ":" + respPort;
+        }
+
         public boolean isServing() {
             return isAlive && respPort != 0;
         }
@@ -95,7 +103,7 @@ public record RedisTopology(
                         endpoint.isAlive() && isReachable.test(node),
                         endpoint.isStopping() && isConnected.test(node),
                         endpoint.startedSeconds())));
-        return new RedisTopology(self, ring, reached, externalAddresses, clusterModePorts);
+        return new RedisTopology(self, ring, reached, externalAddresses, clusterModePorts, sentinelPorts);
     }
 
     /** Returns the topology whose {@link #endpoints} have the addresses for a standalone or Sentinel client. */
@@ -115,15 +123,24 @@ public record RedisTopology(
         return new RedisTopology(self, ring, mapped);
     }
 
-    /**
-     * Returns the endpoint with the address for a cluster client. A single node is the master of all slots, so its
-     * clients stay on the Redis port, and need no second port to be reachable.
-     */
+    /** Returns the endpoint with its cluster-mode port, or with its Redis port if it has none. */
     public NodeEndpoint forClusterClient(NodeEndpoint endpoint, boolean isExternal) {
+        return withPort(endpoint, clusterModePorts, isExternal);
+    }
+
+    /** Returns the nodes whose Sentinel port is known, with that port. */
+    public List<NodeEndpoint> sentinels(boolean isExternal) {
+        return endpoints.values().stream()
+                .filter(node -> sentinelPorts.containsKey(node.member().id()))
+                .map(node -> withPort(node, sentinelPorts, isExternal))
+                .toList();
+    }
+
+    private NodeEndpoint withPort(NodeEndpoint endpoint, Map<NodeId, AdvertisedPorts> portsByNode, boolean isExternal) {
         NodeEndpoint standalone = isExternal ? withExternalAddress(endpoint) : endpoint;
         NodeId node = endpoint.member().id();
-        ClusterModePorts ports = clusterModePorts.get(node);
-        return ports == null || endpoints.size() == 1
+        AdvertisedPorts ports = portsByNode.get(node);
+        return ports == null
                 ? standalone
                 : new NodeEndpoint(
                         standalone.member(),
@@ -131,6 +148,13 @@ public record RedisTopology(
                         endpoint.isAlive(),
                         endpoint.isStopping(),
                         endpoint.startedSeconds());
+    }
+
+    /** Returns the nodes whose Redis port is known, with that port. */
+    public List<NodeEndpoint> redisServers(boolean isExternal) {
+        return forClient(isExternal).endpoints.values().stream()
+                .filter(node -> node.respPort() != 0)
+                .toList();
     }
 
     /** Returns whether a node is in the region of this node. */
@@ -174,7 +198,7 @@ public record RedisTopology(
     public RedisTopology withinLocalRegion() {
         Map<NodeId, NodeEndpoint> near = new LinkedHashMap<>(endpoints);
         near.values().removeIf(node -> !isInLocalRegion(node));
-        return new RedisTopology(self, ring, near, externalAddresses, clusterModePorts);
+        return new RedisTopology(self, ring, near, externalAddresses, clusterModePorts, sentinelPorts);
     }
 
     /** Returns the ring's epoch, or 0 if there is no ring yet. */

@@ -3,6 +3,7 @@ package io.murmur.redis.command;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;
+import io.murmur.redis.session.ServerMode;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,6 +31,11 @@ public final class Commands {
             }
             table[index] = command;
         }
+    }
+
+    /** Returns the commands that a server of the given kind knows. */
+    public Commands knownIn(ServerMode mode) {
+        return new Commands(byName.values().stream().filter(mode::knows).toList());
     }
 
     /** Computes a case-insensitive hash of a command name. */

@@ -10,6 +10,7 @@ import io.murmur.redis.backend.PubSubBackend;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.Subscriptions;
 import io.murmur.redis.session.Subscriptions.Kind;
 import io.murmur.security.Permission;
@@ -103,7 +104,10 @@ public final class Channels implements PubSubBackend.Listener {
     /** Subscribes a Redis connection to a channel or pattern. */
     public void add(ClientSession session, Kind kind, String name) {
         session.subscriptions().add(name, kind);
-        add(new RedisSubscriber(session), kind, name);
+        // A Sentinel delivers only its own events, although clients subscribe to "*" there.
+        if (session.connection().mode() != ServerMode.SENTINEL) {
+            add(new RedisSubscriber(session), kind, name);
+        }
     }
 
     /** Subscribes to a channel or a valid pattern. */

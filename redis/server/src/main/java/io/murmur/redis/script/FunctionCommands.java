@@ -13,6 +13,7 @@ import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ServerMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -63,6 +64,18 @@ final class FunctionCommands implements CommandGroup {
 
     // ---- commands that change libraries
 
+    /**
+     * Returns whether another node may already have made the command's change. A cluster client sends the command to
+     * all masters, which share their libraries, and fails if one of them does.
+     */
+    private static boolean mayBeRepeated(CommandCall call) {
+        return call.session().connection().mode() == ServerMode.CLUSTER;
+    }
+
+    private static boolean conflicts(CommandCall call, Libraries loaded, LuaLibrary library) {
+        return loaded.has(library.name()) && !(mayBeRepeated(call) && loaded.hasIdentical(library));
+    }
+
     private void load(CommandCall call) {
         CommandRequest request = call.request();
         int codeAt = request.size() - 1;
@@ -77,7 +90,7 @@ final class FunctionCommands implements CommandGroup {
             libraries.update(
                     call,
                     previous -> {
-                        if (!isReplacing && previous.has(library.name())) {
+                        if (!isReplacing && conflicts(call, previous, library)) {
                             throw new CommandException("ERR Library '" + library.name() + "' already exists");
                         }
                         return previous.with(library);
@@ -110,7 +123,7 @@ final class FunctionCommands implements CommandGroup {
         libraries.update(
                 call,
                 previous -> {
-                    if (!previous.has(name)) {
+                    if (!previous.has(name) && !mayBeRepeated(call)) {
                         throw new CommandException("ERR Library not found");
                     }
                     return previous.without(name);
@@ -144,7 +157,7 @@ final class FunctionCommands implements CommandGroup {
                         previous -> {
                             Libraries next = isFlushing ? previous.withoutAll() : previous;
                             for (LuaLibrary library : read) {
-                                if (!isReplacing && next.has(library.name())) {
+                                if (!isReplacing && conflicts(call, next, library)) {
                                     throw new CommandException("ERR Library " + library.name() + " already exists");
                                 }
                                 next = next.with(library);

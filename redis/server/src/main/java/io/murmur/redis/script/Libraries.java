@@ -55,6 +55,12 @@ public final class Libraries {
         return byName.containsKey(library);
     }
 
+    /** Returns whether a library with the same name and code is loaded. */
+    boolean hasIdentical(LuaLibrary library) {
+        LuaLibrary loaded = byName.get(library.name());
+        return loaded != null && loaded.sha1().equals(library.sha1());
+    }
+
     /** Looks up a function by name, ignoring case. Returns null if there is none. */
     @Nullable
     LuaScript function(String name) {
@@ -73,8 +79,7 @@ public final class Libraries {
      * @throws CommandException if another library has a function with the same name
      */
     Libraries with(LuaLibrary library) {
-        LuaLibrary previous = byName.get(library.name());
-        if (previous != null && previous.sha1().equals(library.sha1())) {
+        if (hasIdentical(library)) {
             return this;
         }
         List<LuaLibrary> next = new ArrayList<>(without(library.name()).all());

@@ -28,11 +28,15 @@ final class CommandResolver {
 
     private final RespServer server;
     private final ClientSession session;
+    private final Commands commands;
+    private final boolean isRedirectable;
     private final Redirects.ClientRouting routing;
 
     CommandResolver(RespServer server, ClientSession session, Redirects.ClientRouting routing) {
         this.server = server;
         this.session = session;
+        this.commands = server.commands(session.connection().mode());
+        this.isRedirectable = session.connection().mode().isCluster();
         this.routing = routing;
     }
 
@@ -76,10 +80,10 @@ final class CommandResolver {
             server.statistics().of(command).reject();
             throw new CommandException("LOADING " + notReady);
         }
-        if (keys.isEmpty() && command.has(Command.Flag.SLOT_MAP)) {
+        if (isRedirectable && keys.isEmpty() && command.has(Command.Flag.SLOT_MAP)) {
             server.redirects().recordRefresh();
         }
-        String moved = keys.isEmpty() ? null : redirect(command, keys.get(0));
+        String moved = keys.isEmpty() || !isRedirectable ? null : redirect(command, keys.get(0));
         if (moved != null) {
             throw new CommandException(moved);
         }
@@ -127,12 +131,12 @@ final class CommandResolver {
 
     /** Implements {@link ClientSession.Connection#isPermitted}. */
     boolean isPermitted(CommandRequest request, CacheSettings selected) {
-        Command command = server.commands().of(request);
+        Command command = commands.of(request);
         return denial(command, request, CommandPermissions.cache(server.host(), selected, command, request)) == null;
     }
 
     private Command command(CommandRequest request) {
-        Command command = server.commands().named(request);
+        Command command = commands.named(request);
         try {
             Commands.checkArity(command, request);
         } catch (CommandException e) {
@@ -146,7 +150,7 @@ final class CommandResolver {
     private ResolvedCommand resolveUnauthenticated(CommandRequest request) {
         Command command;
         try {
-            command = server.commands().of(request);
+            command = commands.of(request);
         } catch (CommandException e) {
             throw new CommandException(SessionErrors.NO_AUTH);
         }
@@ -169,7 +173,7 @@ final class CommandResolver {
     /** Implements {@link ClientSession.Connection#denial}. */
     @Nullable
     AccessDenial denial(CommandRequest request, CacheSettings cache) {
-        return denial(server.commands().of(request), request, cache);
+        return denial(commands.of(request), request, cache);
     }
 
     private @Nullable AccessDenial denial(Command command, CommandRequest request, CacheSettings cache) {

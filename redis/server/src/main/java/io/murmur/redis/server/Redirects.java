@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Standalone clients treat {@code MOVED} as an error, so they are never redirected; any node can serve any key. A
- * client is cluster-aware if it uses the cluster-mode port. Cluster clients use the Redis port if there is no such
+ * client is cluster-aware if it uses the cluster-mode port. Both kinds of client may use a combined Redis
  * port. There, a client counts as cluster-aware if all its keys are in slots that one slot map assigns to this node.
  * Previous maps count too, because clients use a map for as long as it works. That takes dozens of distinct keys, again
  * after each change of the map. A shutdown therefore waits for the keys of all clients to stop, so that a client that

@@ -14,6 +14,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.TlsDetector;
 import io.murmur.security.User;
 import io.murmur.transport.Addresses;
@@ -82,7 +83,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final ReplyStream replies;
     private final OutputStall stall;
     private final Channel channel;
-    private final boolean isClusterMode;
+    private final ServerMode mode;
     private final LongSupplier nanoTime;
     private final long openedNanos = System.nanoTime();
     private final ConnectionAuth auth;
@@ -102,7 +103,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /**
      * Whether the current command counts keys directly after CLUSTER NODES. {@code redis-cli --cluster} counts the keys
-     * of its seed node that way, without reconnecting to the cluster-mode port.
+     * of its seed node that way, even if the seed is a {@linkplain ServerMode#COMBINED combined} port.
      */
     private boolean isCountingForCluster;
 
@@ -160,10 +161,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    RespConnection(RespServer server, long id, Channel channel, boolean isClusterMode, LongSupplier nanoTime) {
+    RespConnection(RespServer server, long id, Channel channel, ServerMode mode, LongSupplier nanoTime) {
         this.server = server;
         this.channel = channel;
-        this.isClusterMode = isClusterMode;
+        this.mode = mode;
         this.nanoTime = nanoTime;
         this.quietSinceNanos = nanoTime.getAsLong();
         this.hotKeys = server.host().hotKeysOfThisLoop();
@@ -171,7 +172,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         session.setDefaultLevels(server.host().levels());
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
-        this.routing = server.redirects().new ClientRouting(isExternal(), isClusterMode);
+        this.routing = server.redirects().new ClientRouting(isExternal(), mode == ServerMode.CLUSTER);
         this.pipeline = new CommandPipeline(server.replyBudget().maxBytes(), server.pipelineBudget());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
@@ -515,7 +516,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
         PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
         slowCommands.onAdded(pending);
-        isCountingForCluster = (isCountingForCluster || lastCommand.equals("cluster|nodes"))
+        isCountingForCluster = mode == ServerMode.COMBINED
+                && (isCountingForCluster || lastCommand.equals("cluster|nodes"))
                 && countsForCluster(next.command().name());
         lastCommand = next.command().name();
         auth.onCommand(next.command());
@@ -686,8 +688,18 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     @Override
+    public ServerMode mode() {
+        return mode;
+    }
+
+    @Override
+    public int localPort() {
+        return server.port(mode);
+    }
+
+    @Override
     public @Nullable BitSet masterSlots() {
-        return isClusterMode || isCountingForCluster
+        return mode == ServerMode.CLUSTER || isCountingForCluster
                 ? server.host().masterSlots().get(session.cache().replicas()).localSlots()
                 : null;
     }

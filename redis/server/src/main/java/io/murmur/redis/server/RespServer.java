@@ -1,5 +1,6 @@
 package io.murmur.redis.server;
 
+import com.google.common.collect.Maps;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.sketch.HotKeySketch;
@@ -23,6 +24,7 @@ import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.QueuedTransaction;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.RejectionLog;
 import io.murmur.security.Security;
 import io.murmur.security.ServerBootstraps;
@@ -43,8 +45,11 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -165,7 +170,7 @@ public final class RespServer implements Clients {
 
     private final Host host;
     private final CommandAudit audit;
-    private final Commands commands;
+    private final Map<ServerMode, Commands> commands;
     private final Statistics statistics;
     private final @Nullable Security security;
     private final IntSupplier maxConnections;
@@ -182,9 +187,7 @@ public final class RespServer implements Clients {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong lastId = new AtomicLong();
 
-    /** The channel of the Redis port, followed by that of the cluster-mode port if there is one. */
-    private volatile List<Channel> listening = List.of();
-
+    private volatile Map<ServerMode, Channel> listening = Map.of();
     private volatile boolean isDraining;
 
     /**
@@ -205,7 +208,7 @@ public final class RespServer implements Clients {
             ProcessPauseDetector pauseDetector) {
         this.host = host;
         this.audit = new CommandAudit(host.auditLog());
-        this.commands = commands;
+        this.commands = Maps.toMap(EnumSet.allOf(ServerMode.class), commands::knownIn);
         this.statistics = statistics;
         this.security = security;
         this.maxConnections = maxConnections;
@@ -219,40 +222,36 @@ public final class RespServer implements Clients {
     }
 
     /**
-     * Binds the ports and distributes connections over the event loops. Both ports share the connection limit.
+     * Binds the ports and distributes connections over the event loops. All ports share the connection limit.
      *
      * @param acceptor must have a single thread
      * @param opened called for each new connection
-     * @param clusterModeBinding binds the port for cluster clients; null if there is none
+     * @param bindings binds the port of each mode, in iteration order
      */
     public void listen(
-            EventLoopGroup acceptor,
-            EventLoopGroup loops,
-            Consumer<Channel> opened,
-            Binding binding,
-            @Nullable Binding clusterModeBinding)
+            EventLoopGroup acceptor, EventLoopGroup loops, Consumer<Channel> opened, Map<ServerMode, Binding> bindings)
             throws IOException {
         EventLoopGroup clientLoops = new ClientAffinityEventLoopGroup(loops);
         AcceptLimit limit = new AcceptLimit(maxConnections);
-        Function<Boolean, ServerBootstrap> bootstraps = isClusterMode -> ServerBootstraps.bootstrap(
+        Function<ServerMode, ServerBootstrap> bootstraps = mode -> ServerBootstraps.bootstrap(
                         acceptor, clientLoops, WATER_MARKS, DEAD_PEER_TIMEOUT_SECONDS, security, channel -> {
-                            channel.pipeline().addLast(connection(channel, isClusterMode, System::nanoTime));
+                            channel.pipeline().addLast(connection(channel, mode, System::nanoTime));
                             opened.accept(channel);
                         })
                 .handler(limit)
                 .childOption(ChannelOption.MESSAGE_SIZE_ESTIMATOR, () -> RespServer::sizeOf)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        Channel port = binding.bind(bootstraps.apply(false));
-        listening = clusterModeBinding == null
-                ? List.of(port)
-                : List.of(port, clusterModeBinding.bind(bootstraps.apply(true)));
+        Map<ServerMode, Channel> ports = new EnumMap<>(ServerMode.class);
+        for (Map.Entry<ServerMode, Binding> binding : bindings.entrySet()) {
+            ports.put(binding.getKey(), binding.getValue().bind(bootstraps.apply(binding.getKey())));
+        }
+        listening = ports;
         long intervalNanos = ProcessPauseDetector.CHECK_INTERVAL.toNanos();
-        port.eventLoop()
-                .scheduleWithFixedDelay(
-                        () -> pauseDetector.lastPauseEnd(System.nanoTime()),
-                        intervalNanos,
-                        intervalNanos,
-                        TimeUnit.NANOSECONDS);
+        acceptor.scheduleWithFixedDelay(
+                () -> pauseDetector.lastPauseEnd(System.nanoTime()),
+                intervalNanos,
+                intervalNanos,
+                TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -264,42 +263,32 @@ public final class RespServer implements Clients {
 
     /** Creates the handler for a new connection to the Redis port. */
     RespConnection connection(Channel channel) {
-        return connection(channel, false, System::nanoTime);
+        return connection(channel, ServerMode.STANDALONE, System::nanoTime);
     }
 
     /** Creates a connection that measures the age of its input with the given monotonic clock. */
-    RespConnection connection(Channel channel, boolean isClusterMode, LongSupplier nanoTime) {
-        return new RespConnection(this, lastId.incrementAndGet(), channel, isClusterMode, nanoTime);
+    RespConnection connection(Channel channel, ServerMode mode, LongSupplier nanoTime) {
+        return new RespConnection(this, lastId.incrementAndGet(), channel, mode, nanoTime);
     }
 
     /** Returns the listening channels, or an empty list before the ports are bound. */
     public List<Channel> listening() {
-        return listening;
+        return List.copyOf(listening.values());
     }
 
-    /** Returns the number of the Redis port, or 0 before it is bound. */
-    public int port() {
-        return port(0);
-    }
-
-    /** Returns the number of the cluster-mode port, or 0 if it is not bound. */
-    public int clusterModePort() {
-        return port(1);
-    }
-
-    private int port(int index) {
-        List<Channel> ports = listening;
-        return index < ports.size() && ports.get(index).localAddress() instanceof InetSocketAddress address
-                ? address.getPort()
-                : 0;
+    /** Returns the number of a mode's port, or 0 if it is not bound. */
+    public int port(ServerMode mode) {
+        Channel port = listening.get(mode);
+        return port != null && port.localAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
     }
 
     Host host() {
         return host;
     }
 
-    Commands commands() {
-        return commands;
+    /** Returns the commands that the port of a mode knows. */
+    public Commands commands(ServerMode mode) {
+        return Objects.requireNonNull(commands.get(mode));
     }
 
     public Statistics statistics() {
@@ -506,7 +495,7 @@ public final class RespServer implements Clients {
             LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
         isDraining = true;
-        listening.forEach(port -> port.close().awaitUninterruptibly());
+        listening().forEach(port -> port.close().awaitUninterruptibly());
         connections.values().forEach(RespConnection::closeGracefully);
     }
 

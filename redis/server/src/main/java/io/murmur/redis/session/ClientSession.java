@@ -142,6 +142,12 @@ public final class ClientSession {
         /** Returns whether the client is given the nodes' external addresses. */
         boolean isExternal();
 
+        /** Returns the kind of server that the connection's port presents. */
+        ServerMode mode();
+
+        /** Returns the number of the port that accepted the connection. */
+        int localPort();
+
         /**
          * Returns the slots whose keys are listed, counted and notified to a cluster client, or null for a standalone
          * client, which sees all keys. The caller must not modify the set.
@@ -183,7 +189,7 @@ public final class ClientSession {
     private boolean isReadOnly;
     private boolean isNoEvict;
     private boolean isNoTouch;
-    private String masterName = "";
+    private String masterName = "mymaster";
     private List<Key> prefetchedKeys = List.of();
     private int nextPrefetched;
     private List<ChangeBackend.Write> newWrites = new ArrayList<>();
@@ -404,7 +410,10 @@ public final class ClientSession {
         return subscriptions;
     }
 
-    /** Returns the master name that the client used in a {@code SENTINEL} query, or an empty string. */
+    /**
+     * Returns the master name that the client used in a {@code SENTINEL} query. It is {@code mymaster} for clients,
+     * such as ioredis, that subscribe without querying the master on the same connection.
+     */
     public String masterName() {
         return masterName;
     }

@@ -121,6 +121,12 @@ public record Command(
                 name, arity, flags, keys, access, categories, events, group, since, summary, isContainer, replacement);
     }
 
+    /** Returns the name without the subcommand. */
+    public String topLevelName() {
+        int end = name.indexOf('|');
+        return end < 0 ? name : name.substring(0, end);
+    }
+
     public boolean has(Flag flag) {
         return flags.contains(flag);
     }

@@ -30,6 +30,7 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.Levels;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.StubCommands;
 import io.murmur.transport.ByteBudget;
 import io.murmur.transport.ClientBuffers;
@@ -84,7 +85,7 @@ class CommandBatcherTest {
                     new ByteBudget(1 << 20, () -> false),
                     new ClientBuffers(20 << 20, System::nanoTime, line -> {}),
                     new ProcessPauseDetector(Duration.ofDays(1), System.nanoTime(), (client, since) -> false))
-            .connection(channel, false, channel.eventLoop().ticker()::nanoTime);
+            .connection(channel, ServerMode.STANDALONE, channel.eventLoop().ticker()::nanoTime);
 
     private static Databases databases() {
         return new Databases(Caches.of(Map.of("default", CacheSettings.named("default"))), name -> {

@@ -23,6 +23,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandTable;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.StubCommands;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
@@ -118,7 +119,8 @@ class RespConnectionTest {
 
     RespConnectionTest() {
         channel.pipeline()
-                .addLast(server.connection(channel, false, channel.eventLoop().ticker()::nanoTime));
+                .addLast(server.connection(
+                        channel, ServerMode.COMBINED, channel.eventLoop().ticker()::nanoTime));
         channel.pipeline().fireChannelActive();
     }
 
@@ -263,6 +265,17 @@ class RespConnectionTest {
         server.redirects().startRedirecting(RedirectsTest.targets("other"));
 
         send("get a");
+
+        assertThat(server.areRedirectsPending(System.nanoTime(), 0)).isFalse();
+    }
+
+    @Test
+    void drainIgnoresStandalonePort() {
+        EmbeddedChannel standalone = new EmbeddedChannel();
+        standalone.pipeline().addLast(server.connection(standalone));
+        server.redirects().startRedirecting(RedirectsTest.targets("other"));
+
+        standalone.writeInbound(Unpooled.copiedBuffer("cluster nodes\r\nget a\r\n", StandardCharsets.UTF_8));
 
         assertThat(server.areRedirectsPending(System.nanoTime(), 0)).isFalse();
     }
@@ -1393,7 +1406,8 @@ class RespConnectionTest {
     private EmbeddedChannel connect() {
         EmbeddedChannel other = new EmbeddedChannel();
         other.pipeline()
-                .addLast(server.connection(other, false, other.eventLoop().ticker()::nanoTime));
+                .addLast(server.connection(
+                        other, ServerMode.STANDALONE, other.eventLoop().ticker()::nanoTime));
         other.pipeline().fireChannelActive();
         return other;
     }

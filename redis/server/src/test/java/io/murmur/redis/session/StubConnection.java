@@ -16,6 +16,16 @@ public class StubConnection implements ClientSession.Connection {
     private final HotKeySketch hotKeys = new HotKeySketch(System.nanoTime());
 
     @Override
+    public ServerMode mode() {
+        return ServerMode.STANDALONE;
+    }
+
+    @Override
+    public int localPort() {
+        return 6379;
+    }
+
+    @Override
     public void closeAfterReplies() {}
 
     @Override

@@ -263,7 +263,7 @@ abstract class ClientContract {
     void acknowledgedWritesSurviveServerKill() throws Exception {
         int victim = servers.victim();
         List<Endpoint> survivors = new ArrayList<>(endpoints());
-        survivors.remove(servers.endpoint(victim));
+        survivors.removeAll(servers.endpointsOf(victim));
         try (Writers writers = Writers.start(prefix, survivors, this::connect)) {
             writers.awaitMore();
             servers.kill(victim);
@@ -299,7 +299,7 @@ abstract class ClientContract {
     private boolean hasCurrentSlotMap(RedisClientAdapter client, int victim, Endpoint survivor) {
         List<String> owners = client.slotOwners();
         return owners.isEmpty()
-                || (!owners.contains(servers.slotMapEndpoint(victim).toString())
+                || (!owners.contains(servers.endpoint(victim).toString())
                         && owners.equals(Servers.slotOwners(survivor)));
     }
 }

@@ -58,7 +58,8 @@ class DecommissionTest {
 
     @Test
     void failsNoCommandOfBusyLettuceClient() throws Exception {
-        try (RedisClusterClient client = RedisClusterClient.create(RedisURI.create("127.0.0.1", cluster.respPort(0)))) {
+        try (RedisClusterClient client =
+                RedisClusterClient.create(RedisURI.create("127.0.0.1", cluster.clusterModePort(0)))) {
             client.setOptions(ClusterClientOptions.builder()
                     .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                             .enablePeriodicRefresh(Duration.ofSeconds(1))

@@ -49,13 +49,15 @@ class ExternalAddressesTest {
     private final List<RelayedNode> nodes = new ArrayList<>();
     private Path folder = Path.of("");
 
-    private record RelayedNode(Node node, PortRelay java, PortRelay resp, PortRelay clusterMode, PortRelay http) {
+    private record RelayedNode(
+            Node node, PortRelay java, PortRelay resp, PortRelay clusterMode, PortRelay sentinel, PortRelay http) {
 
         void stop() throws IOException {
             node.close();
             java.close();
             resp.close();
             clusterMode.close();
+            sentinel.close();
             http.close();
         }
     }
@@ -72,10 +74,12 @@ class ExternalAddressesTest {
     private RelayedNode start(int index) throws IOException {
         int respPort = FreePorts.reserve();
         int clusterModePort = FreePorts.reserve();
+        int sentinelPort = FreePorts.reserve();
         int httpPort = FreePorts.reserve();
         PortRelay java = new PortRelay(ports.get(index));
         PortRelay resp = new PortRelay(respPort);
         PortRelay clusterMode = new PortRelay(clusterModePort);
+        PortRelay sentinel = new PortRelay(sentinelPort);
         PortRelay http = new PortRelay(httpPort);
         Map<String, String> flags = Map.ofEntries(
                 Map.entry("name", "n" + index),
@@ -86,11 +90,13 @@ class ExternalAddressesTest {
                 Map.entry("port", ports.get(index).toString()),
                 Map.entry("resp.port", Integer.toString(respPort)),
                 Map.entry("resp.cluster-mode-port", Integer.toString(clusterModePort)),
+                Map.entry("resp.sentinel-port", Integer.toString(sentinelPort)),
                 Map.entry("http.port", Integer.toString(httpPort)),
                 Map.entry("external.host", PortRelay.HOST),
                 Map.entry("external.port", Integer.toString(java.port())),
                 Map.entry("external.resp-port", Integer.toString(resp.port())),
                 Map.entry("external.resp-cluster-mode-port", Integer.toString(clusterMode.port())),
+                Map.entry("external.resp-sentinel-port", Integer.toString(sentinel.port())),
                 Map.entry("external.http-port", Integer.toString(http.port())),
                 Map.entry("internal-networks", INTERNAL_HOST + "/32"),
                 Map.entry("resp.hold-sockets", "false"),
@@ -100,15 +106,20 @@ class ExternalAddressesTest {
         Node node = Node.start(ConfigurationReader.read(null, Map.of(), flags), (reason, cause) -> {
             throw new AssertionError(reason, cause);
         });
-        return new RelayedNode(node, java, resp, clusterMode, http);
+        return new RelayedNode(node, java, resp, clusterMode, sentinel, http);
     }
 
     @BeforeEach
     void awaitAddresses() {
         for (RelayedNode observer : nodes) {
             Await.until("all external addresses are known", TIMEOUT, () -> {
-                try (RespClient client = outside(observer)) {
-                    return addresses(RelayedNode::clusterMode).stream().allMatch(client.run("CLUSTER NODES")::contains);
+                try (RespClient client = outside(observer.clusterMode());
+                        RespClient sentinel = outside(observer.sentinel())) {
+                    return addresses(RelayedNode::clusterMode).stream().allMatch(client.run("CLUSTER NODES")::contains)
+                            && nodes.stream()
+                                    .filter(node -> !node.equals(observer))
+                                    .map(node -> "\"" + node.sentinel().port() + "\"")
+                                    .allMatch(sentinel.run("SENTINEL SENTINELS m")::contains);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
@@ -127,13 +138,14 @@ class ExternalAddressesTest {
         return nodes.stream().map(relay).map(PortRelay::address).toList();
     }
 
-    private static RespClient outside(RelayedNode node) throws IOException {
-        return new RespClient(new Socket(PortRelay.HOST, node.resp().port()));
+    private static RespClient outside(PortRelay relay) throws IOException {
+        return new RespClient(new Socket(PortRelay.HOST, relay.port()));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "MURMUR NODES",
                 "CLUSTER SLOTS",
                 "CLUSTER SHARDS",
                 "CLUSTER NODES",
@@ -144,8 +156,11 @@ class ExternalAddressesTest {
                 "SENTINEL SENTINELS m"
             })
     void replyDependsOnNetworkOfClient(String command) throws IOException {
-        try (RespClient outside = outside(nodes.getFirst());
-                RespClient inside = new RespClient(nodes.getFirst().node().respPort())) {
+        RelayedNode first = nodes.getFirst();
+        boolean isSentinel = command.startsWith("SENTINEL");
+        int port = isSentinel ? first.node().sentinelPort() : first.node().clusterModePort();
+        try (RespClient outside = outside(isSentinel ? first.sentinel() : first.clusterMode());
+                RespClient inside = new RespClient(port)) {
             assertThat(outside.run(command)).contains(PortRelay.HOST).doesNotContain(INTERNAL_HOST);
             assertThat(inside.run(command)).contains(INTERNAL_HOST).doesNotContain(PortRelay.HOST);
         }
@@ -153,11 +168,12 @@ class ExternalAddressesTest {
 
     @Test
     void redisLibrariesUseRelays() {
-        int port = nodes.getFirst().resp().port();
+        int port = nodes.getFirst().clusterMode().port();
+        int sentinelPort = nodes.getFirst().sentinel().port();
         try (var jedis = redis.clients.jedis.RedisClusterClient.create(Set.of(new HostAndPort(PortRelay.HOST, port)));
                 RedisClusterClient lettuce = RedisClusterClient.create(RedisURI.create(PortRelay.HOST, port));
-                RedisClient sentinel = RedisClient.create(
-                        RedisURI.Builder.sentinel(PortRelay.HOST, port, "m").build())) {
+                RedisClient sentinel = RedisClient.create(RedisURI.Builder.sentinel(PortRelay.HOST, sentinelPort, "m")
+                        .build())) {
             var reader = lettuce.connect().sync();
             for (int key = 0; key < 20; key++) {
                 jedis.set("key-" + key, "value");
@@ -195,7 +211,7 @@ class ExternalAddressesTest {
                 MurmurClient inside = MurmurClient.builder()
                         .seed(INTERNAL_HOST + ":" + ports.getFirst())
                         .build();
-                RespClient subscriber = outside(nodes.getFirst())) {
+                RespClient subscriber = outside(nodes.getFirst().sentinel())) {
             assertThat(outside.nodes().values()).hasSameElementsAs(addresses(RelayedNode::java));
             assertThat(inside.nodes().values()).allMatch(address -> address.startsWith(INTERNAL_HOST));
             subscriber.run("SENTINEL MASTERS");

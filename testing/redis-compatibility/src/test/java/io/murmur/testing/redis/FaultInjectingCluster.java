@@ -10,13 +10,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -70,17 +71,26 @@ final class FaultInjectingCluster {
     }
 
     static List<HostAndPort> nodes() {
-        List<HostAndPort> all = new ArrayList<>();
-        for (int node = 0; node < NODES; node++) {
-            all.add(new HostAndPort("127.0.0.1", CLUSTER.respPort(node)));
-        }
-        return all;
+        return addresses(CLUSTER::respPort);
+    }
+
+    static List<HostAndPort> clusterNodes() {
+        return addresses(CLUSTER::clusterModePort);
+    }
+
+    static List<HostAndPort> sentinels() {
+        return addresses(CLUSTER::sentinelPort);
+    }
+
+    private static List<HostAndPort> addresses(IntUnaryOperator port) {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> new HostAndPort("127.0.0.1", port.applyAsInt(node)))
+                .toList();
     }
 
     /** Returns the index of the node with this Redis port or cluster-mode port, or -1 if there is none. */
     private static int indexOf(HostAndPort address) {
-        return nodes().indexOf(
-                        new HostAndPort(address.getHost(), address.getPort() % NodeProcesses.CLUSTER_MODE_OFFSET));
+        return Math.max(nodes().indexOf(address), clusterNodes().indexOf(address));
     }
 
     static List<Endpoint> endpoints() {
@@ -128,7 +138,8 @@ final class FaultInjectingCluster {
     /** Returns the socket inodes of the connections to a node's Redis ports. */
     private static Set<String> socketsOfClients(int node) {
         String ports = String.format(
-                ".*:(%04X|%04X)", CLUSTER.respPort(node), CLUSTER.respPort(node) + NodeProcesses.CLUSTER_MODE_OFFSET);
+                ".*:(%04X|%04X|%04X)",
+                CLUSTER.respPort(node), CLUSTER.clusterModePort(node), CLUSTER.sentinelPort(node));
         Set<String> inodes = new HashSet<>();
         for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
             try (Stream<String> lines = Files.lines(Path.of(table))) {

@@ -25,7 +25,7 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 
-/** Sends SIGTERM to a node whose clients it cannot redirect, because they use the Redis port and only one key. */
+/** Sends SIGTERM to a node whose clients it cannot redirect, because they use a combined port and only one key. */
 @Tag("redis")
 @Tag("soak")
 class GracefulStopTest {
@@ -41,7 +41,7 @@ class GracefulStopTest {
     @BeforeEach
     void start() throws Exception {
         cluster = NodeProcesses.builder(folder.resolve("cluster"), NODES)
-                .settings("resp.cluster-mode-port=off")
+                .settings("resp.cluster-mode-port=off", "resp.combined-port=true")
                 .jvmOptions("-Xmx256m")
                 .start();
     }

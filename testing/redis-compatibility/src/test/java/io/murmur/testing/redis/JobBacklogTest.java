@@ -53,7 +53,10 @@ class JobBacklogTest {
 
     @Test
     void bullMqLosesNoJob() throws Exception {
-        drain(JobLibrary.BULLMQ, 3000, 2, 50, NODES, JobBacklogTest::busiestNode, JobBacklogTest::busiestNode);
+        List<Endpoint> sentinels = FaultInjectingCluster.sentinels().stream()
+                .map(node -> Endpoint.local(node.getPort()))
+                .toList();
+        drain(JobLibrary.BULLMQ, 3000, 2, 50, sentinels, JobBacklogTest::busiestNode, JobBacklogTest::busiestNode);
     }
 
     @Test

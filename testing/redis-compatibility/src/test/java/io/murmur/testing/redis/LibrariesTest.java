@@ -149,7 +149,7 @@ class LibrariesTest {
         Config config = new Config();
         config.useSentinelServers()
                 .setMasterName(SentinelTest.MASTER)
-                .addSentinelAddress(FaultInjectingCluster.nodes().stream()
+                .addSentinelAddress(FaultInjectingCluster.sentinels().stream()
                         .map(node -> "redis://" + node)
                         .toArray(String[]::new));
         RedissonClient client = Redisson.create(config);
@@ -255,7 +255,7 @@ class LibrariesTest {
 
     private LettuceConnectionFactory spring() {
         LettuceConnectionFactory factory = new LettuceConnectionFactory(
-                new RedisClusterConfiguration(FaultInjectingCluster.nodes().stream()
+                new RedisClusterConfiguration(FaultInjectingCluster.clusterNodes().stream()
                         .map(HostAndPort::toString)
                         .toList()),
                 LettuceClientConfiguration.builder()
@@ -480,7 +480,7 @@ class LibrariesTest {
             Consumer<redis.clients.jedis.builders.ClusterClientBuilder<redis.clients.jedis.RedisClusterClient>>
                     customizer) {
         var builder = redis.clients.jedis.RedisClusterClient.builder()
-                .nodes(Set.copyOf(FaultInjectingCluster.nodes()))
+                .nodes(Set.copyOf(FaultInjectingCluster.clusterNodes()))
                 .topologyRefreshPeriod(Duration.ofSeconds(1));
         customizer.accept(builder);
         redis.clients.jedis.RedisClusterClient client = builder.build();
@@ -520,7 +520,7 @@ class LibrariesTest {
 
     @Test
     void bucket4jOverLettuceEnforcesCapacity() throws Exception {
-        RedisClusterClient client = RedisClusterClient.create(FaultInjectingCluster.nodes().stream()
+        RedisClusterClient client = RedisClusterClient.create(FaultInjectingCluster.clusterNodes().stream()
                 .map(node -> RedisURI.create(node.getHost(), node.getPort()))
                 .toList());
         client.setOptions(LettuceClusterTest.options());

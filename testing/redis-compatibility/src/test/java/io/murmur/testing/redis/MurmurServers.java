@@ -50,23 +50,24 @@ final class MurmurServers implements Servers {
 
     @Override
     public Endpoint endpoint(int server) {
-        return Endpoint.local(cluster.respPort(server));
+        return Endpoint.local(cluster.clusterModePort(server));
     }
 
     @Override
-    public Endpoint slotMapEndpoint(int server) {
-        return Endpoint.local(cluster.respPort(server) + NodeProcesses.CLUSTER_MODE_OFFSET);
+    public List<Endpoint> endpointsOf(int server) {
+        return List.of(endpoint(server), standaloneEndpoints().get(server));
     }
 
     private List<String> slotMapAddresses() {
-        return IntStream.range(0, NODES)
-                .mapToObj(node -> slotMapEndpoint(node).toString())
-                .toList();
+        return endpoints().stream().map(Endpoint::toString).toList();
     }
 
     @Override
     public List<Endpoint> standaloneEndpoints() {
-        return endpoints();
+        return IntStream.range(0, NODES)
+                .map(cluster::respPort)
+                .mapToObj(Endpoint::local)
+                .toList();
     }
 
     /** Returns the first node in the slot map, because some clients mishandle the failure of only that node. */

@@ -40,7 +40,7 @@ class NonJavaClientsTest {
         List<Endpoint> endpoints =
                 new ArrayList<>(kind.equals("single") ? servers.standaloneEndpoints() : servers.endpoints());
         // A standalone client cannot survive the loss of its server, and a cluster client can use any seed.
-        endpoints.remove(servers.endpoint(victim));
+        endpoints.removeAll(servers.endpointsOf(victim));
         List<String> command =
                 new ArrayList<>(List.of(Path.of(program).toAbsolutePath().toString(), kind));
         endpoints.forEach(endpoint -> command.add(endpoint.toString()));

@@ -80,7 +80,7 @@ class RollingRestartTest {
                 .start()) {
             List<Counter> counters = new ArrayList<>();
             for (int i = 0; i < COUNTERS_PER_LIBRARY; i++) {
-                int port = cluster.respPort(i % NODES);
+                int port = cluster.clusterModePort(i % NODES);
                 counters.add(counter("jedis " + i, () -> jedis(port)));
                 counters.add(counter("lettuce " + i, () -> lettuce(port)));
             }
@@ -89,7 +89,7 @@ class RollingRestartTest {
                     .toList();
 
             awaitMore(counters);
-            Process ioredis = new ProcessBuilder("node/run", "counter.js", Integer.toString(cluster.respPort(0)))
+            Process ioredis = new ProcessBuilder("node/run", "counter.js", Integer.toString(cluster.clusterModePort(0)))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             assertThat(ioredis.inputReader().readLine()).isEqualTo("counting");
@@ -133,7 +133,7 @@ class RollingRestartTest {
     /** Starts clients with default settings that write many keys. */
     private static Writers applications(LocalCluster cluster) {
         List<Endpoint> seeds = IntStream.range(0, NODES)
-                .mapToObj(node -> Endpoint.local(cluster.respPort(node)))
+                .mapToObj(node -> Endpoint.local(cluster.clusterModePort(node)))
                 .toList();
         AtomicInteger number = new AtomicInteger();
         return Writers.start("application ", seeds, seed -> {

@@ -41,7 +41,7 @@ final class RoutingViews {
                     .getAddr();
             return new HostAndPort(master.getAddress().getHostAddress(), master.getPort());
         });
-        FaultInjectingCluster.nodes().forEach(node -> all.add(key -> SentinelTest.masterReportedBy(node)));
+        FaultInjectingCluster.sentinels().forEach(node -> all.add(key -> SentinelTest.masterReportedBy(node)));
     }
 
     void add(RedisClusterClient client) {
@@ -59,6 +59,7 @@ final class RoutingViews {
 
     private void addCluster(Function<String, HostAndPort> client) {
         all.add(client);
-        FaultInjectingCluster.nodes().forEach(node -> all.add(key -> FaultInjectingCluster.ownerReportedBy(node, key)));
+        FaultInjectingCluster.clusterNodes()
+                .forEach(node -> all.add(key -> FaultInjectingCluster.ownerReportedBy(node, key)));
     }
 }

@@ -6,7 +6,6 @@ import io.lettuce.core.ReadFrom;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.masterreplica.MasterReplica;
 import io.murmur.cli.NodeProcesses;
-import io.murmur.cli.demo.LocalCluster;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.Processes;
 import java.io.IOException;
@@ -60,7 +59,7 @@ class SentinelTest {
         FROZEN
     }
 
-    private final LocalCluster cluster = NodeProcesses.builder(Path.of("target", "sentinel"), NODES)
+    private final NodeProcesses cluster = NodeProcesses.builder(Path.of("target", "sentinel"), NODES)
             .jvmOptions("-Xmx512m")
             .build();
     private final List<SteadyWriter> writers = new ArrayList<>();
@@ -85,7 +84,7 @@ class SentinelTest {
     private List<HostAndPort> nodes() {
         List<HostAndPort> all = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
-            all.add(new HostAndPort("127.0.0.1", cluster.respPort(node)));
+            all.add(new HostAndPort("127.0.0.1", cluster.sentinelPort(node)));
         }
         return all;
     }
@@ -202,7 +201,7 @@ class SentinelTest {
         startAll(fault);
         awaitMore();
         printStatistics("before");
-        int lost = nodes().indexOf(masters().iterator().next());
+        int lost = masters().iterator().next().getPort() - cluster.respPort(0);
 
         switch (fault) {
             case KILLED -> cluster.kill(lost);
@@ -217,7 +216,7 @@ class SentinelTest {
                 Processes.signal(cluster.process(lost), "CONT");
             }
         }
-        checkAcknowledged(nodes().get((lost + 1) % NODES));
+        checkAcknowledged(new HostAndPort("127.0.0.1", cluster.respPort((lost + 1) % NODES)));
     }
 
     /** Prints and resets each writer's statistics, which the documentation quotes. */

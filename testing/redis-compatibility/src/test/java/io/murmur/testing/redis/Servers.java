@@ -21,11 +21,6 @@ interface Servers extends AutoCloseable {
     /** Returns the address of the cluster member with the given index. */
     Endpoint endpoint(int server);
 
-    /** Returns the address under which slot maps list a cluster member. */
-    default Endpoint slotMapEndpoint(int server) {
-        return endpoint(server);
-    }
-
     /** Returns the addresses of all cluster members, in index order. */
     default List<Endpoint> endpoints() {
         List<Endpoint> all = new ArrayList<>();
@@ -37,6 +32,11 @@ interface Servers extends AutoCloseable {
 
     /** Returns the addresses that standalone clients can use. */
     List<Endpoint> standaloneEndpoints();
+
+    /** Returns the addresses, in any mode, that go down with a cluster member. */
+    default List<Endpoint> endpointsOf(int server) {
+        return List.of(endpoint(server));
+    }
 
     /** Returns the index of a slot-owning server for a test to kill. */
     int victim();

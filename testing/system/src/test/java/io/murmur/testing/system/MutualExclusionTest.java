@@ -172,7 +172,7 @@ class MutualExclusionTest {
                     .setMasterName(Nodes.SENTINEL_MASTER)
                     .setMasterConnectionMinimumIdleSize(2)
                     .setSlaveConnectionMinimumIdleSize(1)
-                    .addSentinelAddress(nodes.redisAddresses().stream()
+                    .addSentinelAddress(nodes.addressesAt(nodes::sentinelPort).stream()
                             .map(address -> "redis://" + address)
                             .toArray(String[]::new));
             RedissonClient redisson = Redisson.create(config);
@@ -189,8 +189,8 @@ class MutualExclusionTest {
     private List<Locks> springClients() {
         List<Locks> clients = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
-            LettuceConnectionFactory connections =
-                    new LettuceConnectionFactory(new RedisClusterConfiguration(nodes.redisAddresses()));
+            LettuceConnectionFactory connections = new LettuceConnectionFactory(
+                    new RedisClusterConfiguration(nodes.addressesAt(nodes::clusterModePort)));
             connections.afterPropertiesSet();
             connections.start();
             cleanups.add(connections::destroy);

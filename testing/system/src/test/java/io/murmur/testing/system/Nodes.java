@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -84,15 +85,19 @@ final class Nodes extends NodeProcesses {
 
     /** Returns the {@code host:port} addresses for Redis clients. */
     List<String> redisAddresses() {
+        return addressesAt(this::respPort);
+    }
+
+    List<String> addressesAt(IntUnaryOperator port) {
         return IntStream.range(0, FOUNDERS)
-                .mapToObj(node -> host(node) + ":" + respPort(node))
+                .mapToObj(node -> host(node) + ":" + port.applyAsInt(node))
                 .toList();
     }
 
     /** Returns the node that Sentinel clients send their commands to. */
     int sentinelMaster() {
-        try (RedisClient redis =
-                        RedisClient.create("redis://" + redisAddresses().getFirst());
+        try (RedisClient redis = RedisClient.create(
+                        "redis://" + addressesAt(this::sentinelPort).getFirst());
                 var sentinel = redis.connectSentinel()) {
             var master = (InetSocketAddress) sentinel.sync().getMasterAddrByName(SENTINEL_MASTER);
             return master.getPort() - respPort(0);

@@ -14,6 +14,7 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.fixtures.PreviousRelease;
+import io.murmur.fixtures.RespClient;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.testing.system.UpgradeWorker.Command;
 import java.io.File;
@@ -69,7 +70,7 @@ class RollingUpgradeTest {
     private int nextVersion;
     private int listedKeys;
     private int collectionSize;
-    private final LocalCluster cluster = NodeProcesses.builder(FOLDER, NODES)
+    private final NodeProcesses cluster = NodeProcesses.builder(FOLDER, NODES)
             .newcomers(1)
             .defaultFoundingDelay()
             // Small memtables make each release read the other's SSTables as well as its commit log.
@@ -123,6 +124,11 @@ class RollingUpgradeTest {
             Nodes.await("the new version has spread", () -> clusterVersion(node) == nextVersion);
         }
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
+        try (RespClient sentinel = new RespClient(cluster.sentinelPort(0))) {
+            Nodes.await(
+                    "the Sentinel ports have spread",
+                    () -> sentinel.run("SENTINEL SENTINELS m").contains("\"" + cluster.sentinelPort(1) + "\""));
+        }
 
         for (int node = 0; node < NODES; node++) {
             assertCountsAndMatchesKeys(node);

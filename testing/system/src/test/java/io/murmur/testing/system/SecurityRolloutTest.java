@@ -102,7 +102,7 @@ class SecurityRolloutTest {
             java = (isSecure ? builder.tls(CLIENT_TRUST).credentials("shop", PASSWORD) : builder).build();
             cache = java.cache("default", Codec.string(), Codec.string());
             lettuce = RedisClusterClient.create(IntStream.range(0, NODES)
-                    .mapToObj(node -> RedisURI.Builder.redis(cluster.host(node), cluster.respPort(node)))
+                    .mapToObj(node -> RedisURI.Builder.redis(cluster.host(node), cluster.clusterModePort(node)))
                     .map(uri -> isSecure ? uri.withSsl(true).withAuthentication("shop", PASSWORD) : uri)
                     .map(RedisURI.Builder::build)
                     .toList());

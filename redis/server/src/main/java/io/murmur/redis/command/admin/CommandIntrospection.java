@@ -15,14 +15,15 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.KeyPositions;
+import io.murmur.redis.session.ServerMode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements COMMAND and its subcommands, which describe the supported commands. */
@@ -31,35 +32,39 @@ public final class CommandIntrospection implements CommandGroup {
     /** Limits the reply size: a command's description is about 100 times as large as its name. */
     private static final int MAX_NAMES = 1024;
 
-    private final Supplier<Commands> commands;
+    private final Function<ServerMode, Commands> commands;
 
-    /** Creates the commands. The supplier is not called until a command runs. */
-    public CommandIntrospection(Supplier<Commands> commands) {
+    /** Creates the commands. The function is not called until a command runs. */
+    public CommandIntrospection(Function<ServerMode, Commands> commands) {
         this.commands = commands;
     }
 
     @Override
     public void register(CommandHandlers handlers) {
-        handlers.add("command", call -> call.reply(Reply.arrayOf(commands.get().all(), this::details)));
+        handlers.add("command", call -> call.reply(Reply.arrayOf(known(call).all(), this::details)));
         handlers.add(
                 "command|count",
-                call -> call.reply(Reply.number(commands.get().all().size())));
+                call -> call.reply(Reply.number(known(call).all().size())));
         handlers.add("command|info", this::info);
         handlers.add("command|docs", this::docs);
         handlers.add("command|list", this::list);
         handlers.add("command|getkeys", this::getKeys);
     }
 
+    private Commands known(CommandCall call) {
+        return commands.apply(call.session().connection().mode());
+    }
+
     private void info(CommandCall call) {
         CommandRequest request = call.request();
         if (request.size() == 2) {
-            call.reply(Reply.arrayOf(commands.get().all(), this::details));
+            call.reply(Reply.arrayOf(known(call).all(), this::details));
             return;
         }
         checkNames(request);
         List<Reply> all = new ArrayList<>();
         for (int index = 2; index < request.size(); index++) {
-            Command command = commands.get().named(request.text(index).toLowerCase(Locale.ROOT));
+            Command command = known(call).named(request.text(index).toLowerCase(Locale.ROOT));
             all.add(command == null ? Reply.NIL_ARRAY : details(command));
         }
         call.reply(new Reply.Array(all));
@@ -156,12 +161,12 @@ public final class CommandIntrospection implements CommandGroup {
     private void docs(CommandCall call) {
         CommandRequest request = call.request();
         checkNames(request);
-        Collection<Command> wanted = commands.get().all();
+        Collection<Command> wanted = known(call).all();
         if (request.size() > 2) {
             wanted = new ArrayList<>();
             for (int index = 2; index < request.size(); index++) {
                 @Nullable
-                Command command = commands.get().named(request.text(index).toLowerCase(Locale.ROOT));
+                Command command = known(call).named(request.text(index).toLowerCase(Locale.ROOT));
                 if (command != null) {
                     wanted.add(command);
                 }
@@ -196,7 +201,7 @@ public final class CommandIntrospection implements CommandGroup {
             }
             filter = filter(request);
         }
-        call.reply(new Reply.Array(commands.get().allWithSubcommands().stream()
+        call.reply(new Reply.Array(known(call).allWithSubcommands().stream()
                 .filter(filter)
                 .map(Command::name)
                 .map(Reply::bulk)

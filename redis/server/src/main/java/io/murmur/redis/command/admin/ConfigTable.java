@@ -6,6 +6,7 @@ import io.murmur.model.Durability;
 import io.murmur.model.KeyEvent;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.pubsub.Clients;
+import io.murmur.redis.session.ClientSession;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,12 +46,13 @@ final class ConfigTable {
         return "ERR CONFIG SET failed (possibly related to argument '" + name + "') - " + reason;
     }
 
-    static SortedMap<String, String> of(NodeInfo nodeInfo, Clients clients, CacheSettings cache) {
+    static SortedMap<String, String> of(NodeInfo nodeInfo, Clients clients, ClientSession session) {
+        CacheSettings cache = session.cache();
         SortedMap<String, String> table = new TreeMap<>(ENCODING_DEFAULTS);
         table.put("appendfsync", cache.durability() == Durability.FSYNC ? "always" : "everysec");
         table.put("appendonly", "yes");
         table.put("bind", nodeInfo.profile().host());
-        table.put("cluster-enabled", "yes");
+        table.put("cluster-enabled", session.connection().mode().isCluster() ? "yes" : "no");
         table.put("cluster-require-full-coverage", "no");
         table.put("daemonize", "no");
         table.put("databases", Integer.toString(Database.COUNT));
@@ -64,7 +66,7 @@ final class ConfigTable {
         table.put(MaxMemoryConfig.POLICY, memory.policy());
         table.put("min-replicas-to-write", "0");
         table.put(EVENTS, KeyEvent.letters(cache.events()));
-        table.put("port", Integer.toString(nodeInfo.respPort()));
+        table.put("port", Integer.toString(session.connection().localPort()));
         table.put(
                 "proto-max-bulk-len",
                 Integer.toString(nodeInfo.profile().limits().maxValueBytes()));

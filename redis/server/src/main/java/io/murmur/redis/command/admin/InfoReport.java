@@ -8,6 +8,8 @@ import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.monitor.Throughput;
 import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.session.ClientInfo;
+import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.Subscriptions.Kind;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -42,7 +44,9 @@ public final class InfoReport {
             "keyspace");
 
     private static final List<String> EXTRA_SECTIONS = List.of("commandstats", "latencystats");
+    private static final List<String> SENTINEL_SECTIONS = List.of("server", "clients", "stats", "cpu", "sentinel");
 
+    private final ClientSession.Connection connection;
     private final NodeInfo nodeInfo;
     private final Clients clients;
     private final Statistics statistics;
@@ -51,12 +55,14 @@ public final class InfoReport {
     private final CacheInfo caches;
 
     InfoReport(
+            ClientSession.Connection connection,
             NodeInfo nodeInfo,
             Clients clients,
             Collection<ClientInfo> connected,
             Statistics statistics,
             long pendingRequests,
             CacheInfo caches) {
+        this.connection = connection;
         this.nodeInfo = nodeInfo;
         this.clients = clients;
         this.connected = connected;
@@ -69,11 +75,12 @@ public final class InfoReport {
      * Returns the text of the INFO reply.
      *
      * @param requestedSections lowercase section names, or an empty list for the default sections
+     * @param sentinel the fields of the section {@code sentinel}
      */
-    String text(List<String> requestedSections) {
+    String text(List<String> requestedSections, Map<String, Object> sentinel) {
         StringBuilder report = new StringBuilder();
-        for (String section : sections(requestedSections)) {
-            Map<String, Object> lines = section(section);
+        for (String section : sections(requestedSections, connection.mode())) {
+            Map<String, Object> lines = section.equals("sentinel") ? sentinel : section(section);
             if (report.length() > 0) {
                 report.append("\r\n");
             }
@@ -88,25 +95,27 @@ public final class InfoReport {
     }
 
     /** Returns whether one of the requested sections reports the number or the size of the keys. */
-    static boolean countsKeys(List<String> requestedSections) {
-        Set<String> sections = sections(requestedSections);
+    static boolean countsKeys(List<String> requestedSections, ServerMode mode) {
+        Set<String> sections = sections(requestedSections, mode);
         return sections.contains("memory") || sections.contains("keyspace");
     }
 
-    private static Set<String> sections(List<String> requestedSections) {
+    private static Set<String> sections(List<String> requestedSections, ServerMode mode) {
+        List<String> defaults = mode == ServerMode.SENTINEL ? SENTINEL_SECTIONS : DEFAULT_SECTIONS;
+        List<String> extras = mode == ServerMode.SENTINEL ? List.of() : EXTRA_SECTIONS;
         Set<String> sections = new LinkedHashSet<>();
         if (requestedSections.isEmpty()) {
-            sections.addAll(DEFAULT_SECTIONS);
+            sections.addAll(defaults);
         }
         for (String section : requestedSections) {
             switch (section) {
-                case "default" -> sections.addAll(DEFAULT_SECTIONS);
+                case "default" -> sections.addAll(defaults);
                 case "all", "everything" -> {
-                    sections.addAll(DEFAULT_SECTIONS);
-                    sections.addAll(EXTRA_SECTIONS);
+                    sections.addAll(defaults);
+                    sections.addAll(extras);
                 }
                 default -> {
-                    if (DEFAULT_SECTIONS.contains(section) || EXTRA_SECTIONS.contains(section)) {
+                    if (defaults.contains(section) || extras.contains(section)) {
                         sections.add(section);
                     }
                 }
@@ -125,7 +134,7 @@ public final class InfoReport {
             case "stats" -> stats(lines);
             case "replication" -> replication(lines);
             case "cpu" -> cpu(lines);
-            case "cluster" -> lines.put("cluster_enabled", 1);
+            case "cluster" -> lines.put("cluster_enabled", connection.mode().isCluster() ? 1 : 0);
             case "errorstats" ->
                 statistics.errors().forEach((code, count) -> lines.put("errorstat_" + code, "count=" + count));
             case "commandstats" -> commands(lines);
@@ -139,7 +148,7 @@ public final class InfoReport {
         long uptime = TimeUnit.MILLISECONDS.toSeconds(
                 ManagementFactory.getRuntimeMXBean().getUptime());
         lines.put("redis_version", REDIS_VERSION);
-        lines.put("redis_mode", "cluster");
+        lines.put("redis_mode", connection.mode().text());
         lines.put("murmur_version", nodeInfo.profile().release());
         lines.put("murmur_cluster", nodeInfo.profile().cluster());
         lines.put("murmur_node", nodeInfo.profile().name());
@@ -150,7 +159,7 @@ public final class InfoReport {
         lines.put("arch_bits", 64);
         lines.put("process_id", ProcessHandle.current().pid());
         lines.put("run_id", RedisTopology.id(nodeInfo.profile().id()));
-        lines.put("tcp_port", nodeInfo.respPort());
+        lines.put("tcp_port", connection.localPort());
         lines.put("server_time_usec", nodeInfo.clock().unixMillis() * 1000);
         lines.put("uptime_in_seconds", uptime);
         lines.put("uptime_in_days", TimeUnit.SECONDS.toDays(uptime));

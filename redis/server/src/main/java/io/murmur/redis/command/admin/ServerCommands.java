@@ -21,6 +21,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ServerMode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -34,6 +35,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Implements INFO, CONFIG, TIME and other commands that report the node's state and configuration. */
@@ -46,6 +48,7 @@ public final class ServerCommands implements CommandGroup {
     private final Supplier<Clients> clients;
     private final Supplier<Statistics> statistics;
     private final ClusterBackend cluster;
+    private final Function<ClientSession, CompletableFuture<Map<String, Object>>> sentinelInfo;
     private final CountsBaseline baseline;
     private final RecentEstimate<Map<String, StoredKeys>> allKeys = new RecentEstimate<>(System::nanoTime);
     private final LoadingCache<BitSet, RecentEstimate<Map<String, StoredKeys>>> keysBySlots = CacheBuilder.newBuilder()
@@ -57,13 +60,19 @@ public final class ServerCommands implements CommandGroup {
      * Creates the commands. The suppliers are not called until a command runs.
      *
      * @param cluster applies CONFIG SET changes to the connection's cache
+     * @param sentinelInfo returns the fields of {@code INFO sentinel}
      */
     public ServerCommands(
-            NodeInfo nodeInfo, Supplier<Clients> clients, Supplier<Statistics> statistics, ClusterBackend cluster) {
+            NodeInfo nodeInfo,
+            Supplier<Clients> clients,
+            Supplier<Statistics> statistics,
+            ClusterBackend cluster,
+            Function<ClientSession, CompletableFuture<Map<String, Object>>> sentinelInfo) {
         this.nodeInfo = nodeInfo;
         this.clients = clients;
         this.statistics = statistics;
         this.cluster = cluster;
+        this.sentinelInfo = sentinelInfo;
         this.baseline = new CountsBaseline(nodeInfo::cacheUsage);
     }
 
@@ -93,14 +102,18 @@ public final class ServerCommands implements CommandGroup {
         ClientSession session = call.session();
         CompletableFuture<Map<String, Usage>> usageFuture = nodeInfo.cacheUsage();
         CompletableFuture<Map<String, CacheCounts>> sinceReset = baseline.sinceReset();
-        boolean countsKeys = InfoReport.countsKeys(sections);
+        ServerMode mode = session.connection().mode();
+        CompletableFuture<Map<String, Object>> sentinel =
+                mode == ServerMode.SENTINEL ? sentinelInfo.apply(session) : CompletableFuture.completedFuture(Map.of());
+        boolean countsKeys = InfoReport.countsKeys(sections, mode);
         CompletableFuture<Map<String, StoredKeys>> keys =
                 countsKeys ? allKeys.get(nodeInfo::keys) : CompletableFuture.completedFuture(Map.of());
         BitSet slots = session.connection().masterSlots();
         CompletableFuture<Map<String, StoredKeys>> visibleKeys = slots == null || !countsKeys
                 ? keys
                 : keysBySlots.getUnchecked(slots).get(() -> nodeInfo.keys(slots));
-        CompletableFuture<CacheInfo> cacheInfo = CompletableFuture.allOf(keys, visibleKeys, usageFuture, sinceReset)
+        CompletableFuture<CacheInfo> cacheInfo = CompletableFuture.allOf(
+                        keys, visibleKeys, usageFuture, sinceReset, sentinel)
                 .thenApply(done -> new CacheInfo(
                         nodeInfo.caches(),
                         session.cache(),
@@ -114,10 +127,16 @@ public final class ServerCommands implements CommandGroup {
                         .thenCombine(
                                 clients.get().list(),
                                 (pending, lines) -> cacheInfo.thenApply(known -> new InfoReport(
-                                        nodeInfo, clients.get(), lines, statistics.get(), pending, known)))
+                                        session.connection(),
+                                        nodeInfo,
+                                        clients.get(),
+                                        lines,
+                                        statistics.get(),
+                                        pending,
+                                        known)))
                         .thenCompose(page -> page),
                 call,
-                page -> call.reply(new Reply.Verbatim(page.text(sections))));
+                page -> call.reply(new Reply.Verbatim(page.text(sections, sentinel.join()))));
     }
 
     private void time(CommandCall call) {
@@ -127,13 +146,17 @@ public final class ServerCommands implements CommandGroup {
     }
 
     private static void role(CommandCall call) {
-        call.reply(Reply.array(Reply.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY));
+        ClientSession session = call.session();
+        call.reply(
+                session.connection().mode() == ServerMode.SENTINEL
+                        ? Reply.array(Reply.bulk("sentinel"), Reply.array(Reply.bulk(session.masterName())))
+                        : Reply.array(Reply.bulk("master"), Reply.ZERO, Reply.EMPTY_ARRAY));
     }
 
     // ---- CONFIG
 
-    private SortedMap<String, String> table(CacheSettings cache) {
-        SortedMap<String, String> table = ConfigTable.of(nodeInfo, clients.get(), cache);
+    private SortedMap<String, String> table(ClientSession session) {
+        SortedMap<String, String> table = ConfigTable.of(nodeInfo, clients.get(), session);
         nodeSettings().addTo(table);
         return table;
     }
@@ -148,7 +171,7 @@ public final class ServerCommands implements CommandGroup {
     private void get(CommandCall call) {
         CommandRequest request = call.request();
         SortedMap<String, Reply> found = new TreeMap<>();
-        SortedMap<String, String> table = table(call.session().cache());
+        SortedMap<String, String> table = table(call.session());
         for (int index = 2; index < request.size(); index++) {
             Glob pattern = CommandRequest.glob(
                     request.text(index).toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8));
@@ -165,7 +188,7 @@ public final class ServerCommands implements CommandGroup {
 
     private void set(CommandCall call) {
         CommandRequest request = call.request();
-        Map<String, String> table = table(call.session().cache());
+        Map<String, String> table = table(call.session());
         if (request.size() % 2 != 0) {
             throw CommandException.syntax();
         }

@@ -14,11 +14,13 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ServerMode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +31,7 @@ public final class ClusterCommands implements CommandGroup {
 
     private static final int MAX_KEYS = 10_000;
     private static final int MAX_KEY_BYTES = 1 << 20;
+    private static final Set<String> CLUSTER_MODE_COMMANDS = Set.of("asking", "cluster", "clusterscan");
 
     /** Provides access to the keys stored on this node. */
     public interface LocalKeys {
@@ -93,6 +96,18 @@ public final class ClusterCommands implements CommandGroup {
         }
     }
 
+    /** Makes a command of Redis Cluster fail on a standalone port, as in Valkey. Returns other commands unchanged. */
+    public static Command requiringClusterMode(Command command) {
+        if (!CLUSTER_MODE_COMMANDS.contains(command.topLevelName())
+                || command.name().equals("cluster|keyslot")) {
+            return command;
+        }
+        return command.withHandler(call -> {
+            check(call.session().connection().mode().isCluster(), "ERR This instance has cluster support disabled");
+            command.handler().run(call);
+        });
+    }
+
     private static void readOnly(CommandCall call, boolean isReadOnly) {
         call.afterCommit(() -> call.session().readOnly(isReadOnly));
         call.reply(Reply.OK);
@@ -117,7 +132,11 @@ public final class ClusterCommands implements CommandGroup {
         CommandSupport.onResult(source.fetch(), call, whole -> {
             boolean isLocal = call.levels().isLocalSerial();
             boolean isExternal = call.session().connection().isExternal();
-            RedisTopology topology = (isLocal ? whole.withinLocalRegion() : whole).forClusterClient(isExternal);
+            RedisTopology visible = isLocal ? whole.withinLocalRegion() : whole;
+            // A single node is the master of all slots, so the clients of its combined port need no second port.
+            boolean staysOnPort = call.session().connection().mode() == ServerMode.COMBINED
+                    && visible.endpoints().size() == 1;
+            RedisTopology topology = staysOnPort ? visible.forClient(isExternal) : visible.forClusterClient(isExternal);
             int replicas = call.session().cache().replicas();
             CachedReply cached = cachedReplies.compute(
                     name + replicas + isLocal + isExternal,

@@ -10,7 +10,9 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ServerMode;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +48,7 @@ public final class SentinelCommands implements CommandGroup {
         handlers.add("sentinel|master", masterQuery(this::master));
         handlers.add("sentinel|replicas", masterQuery(this::replicas));
         handlers.add("sentinel|slaves", masterQuery(this::replicas));
-        handlers.add("sentinel|sentinels", masterQuery(this::sentinels));
+        handlers.add("sentinel|sentinels", this::sentinels);
         handlers.add("sentinel|ckquorum", masterQuery(this::checkQuorum));
         handlers.add("sentinel|masters", this::masters);
         handlers.add("sentinel|myid", this::myId);
@@ -58,12 +60,12 @@ public final class SentinelCommands implements CommandGroup {
     private Command.Handler masterQuery(BiConsumer<CommandCall, RedisTopology> handler) {
         return call -> {
             call.session().setMasterName(call.request().truncated(2));
-            CommandSupport.onResult(topologyFor(call), call, topology -> handler.accept(call, topology));
+            CommandSupport.onResult(topologyFor(call.session()), call, topology -> handler.accept(call, topology));
         };
     }
 
-    private CompletableFuture<RedisTopology> topologyFor(CommandCall call) {
-        boolean isExternal = call.session().connection().isExternal();
+    private CompletableFuture<RedisTopology> topologyFor(ClientSession session) {
+        boolean isExternal = session.connection().isExternal();
         return source.fetch().thenApply(topology -> topology.forClient(isExternal));
     }
 
@@ -90,9 +92,9 @@ public final class SentinelCommands implements CommandGroup {
     }
 
     private void masters(CommandCall call) {
-        CommandSupport.onResult(topologyFor(call), call, topology -> {
+        CommandSupport.onResult(topologyFor(call.session()), call, topology -> {
             NodeEndpoint master = masterOf(call.session(), topology);
-            String name = SentinelNotifier.nameFor(call.session());
+            String name = call.session().masterName();
             call.reply(new Reply.Array(master == null ? List.of() : List.of(describe(master, name, topology))));
         });
     }
@@ -103,14 +105,18 @@ public final class SentinelCommands implements CommandGroup {
                 name,
                 master,
                 "master",
+                Map.entry("info-refresh", "0"),
                 Map.entry("role-reported", "master"),
+                Map.entry("role-reported-time", "0"),
                 Map.entry("config-epoch", Long.toString(topology.epoch())),
                 Map.entry(
                         "num-slaves",
                         Integer.toString(
                                 SentinelMasterSelector.serving(topology).size() - 1)),
                 Map.entry("num-other-sentinels", Integer.toString(others)),
-                Map.entry("quorum", Integer.toString(topology.endpoints().size() / 2 + 1)));
+                Map.entry("quorum", Integer.toString(topology.endpoints().size() / 2 + 1)),
+                Map.entry("failover-timeout", "180000"),
+                Map.entry("parallel-syncs", "1"));
     }
 
     private void replicas(CommandCall call, RedisTopology topology) {
@@ -121,10 +127,12 @@ public final class SentinelCommands implements CommandGroup {
         call.reply(new Reply.Array(SentinelMasterSelector.serving(topology).stream()
                 .filter(node -> !node.equals(master))
                 .map(node -> node(
-                        address(node),
+                        node.address(),
                         node,
                         "slave",
+                        Map.entry("info-refresh", "0"),
                         Map.entry("role-reported", "slave"),
+                        Map.entry("role-reported-time", "0"),
                         Map.entry("master-link-down-time", "0"),
                         Map.entry("master-link-status", "ok"),
                         Map.entry("master-host", master.member().host()),
@@ -136,17 +144,44 @@ public final class SentinelCommands implements CommandGroup {
     }
 
     /** Lists the other nodes as sentinels. Includes dead nodes, so that clients can use them after they recover. */
-    private void sentinels(CommandCall call, RedisTopology topology) {
-        call.reply(new Reply.Array(topology.endpoints().values().stream()
-                .filter(node -> !node.member().id().equals(topology.self()) && node.respPort() != 0)
-                .map(node -> node(
-                        node.id(),
-                        node,
-                        "sentinel",
-                        Map.entry("last-hello-message", "0"),
-                        Map.entry("voted-leader", "?"),
-                        Map.entry("voted-leader-epoch", "0")))
-                .toList()));
+    private void sentinels(CommandCall call) {
+        call.session().setMasterName(call.request().truncated(2));
+        ClientSession.Connection connection = call.session().connection();
+        CommandSupport.onResult(source.fetch(), call, topology -> {
+            List<NodeEndpoint> all = connection.mode() == ServerMode.COMBINED
+                    ? topology.redisServers(connection.isExternal())
+                    : topology.sentinels(connection.isExternal());
+            call.reply(new Reply.Array(all.stream()
+                    .filter(node -> !node.member().id().equals(topology.self()))
+                    .map(node -> node(
+                            node.id(),
+                            node,
+                            "sentinel",
+                            Map.entry("last-hello-message", "0"),
+                            Map.entry("voted-leader", "?"),
+                            Map.entry("voted-leader-epoch", "0")))
+                    .toList()));
+        });
+    }
+
+    /** Returns the fields of {@code INFO sentinel}. The future completes on the session's event loop. */
+    public CompletableFuture<Map<String, Object>> info(ClientSession session) {
+        return topologyFor(session).thenApplyAsync(topology -> info(session, topology), session.loop());
+    }
+
+    private Map<String, Object> info(ClientSession session, RedisTopology topology) {
+        NodeEndpoint master = masterOf(session, topology);
+        Map<String, Object> lines = new LinkedHashMap<>();
+        lines.put("sentinel_masters", master == null ? 0 : 1);
+        lines.put("sentinel_tilt", 0);
+        if (master != null) {
+            int replicas = SentinelMasterSelector.serving(topology).size() - 1;
+            lines.put(
+                    "master0",
+                    "name=" + session.masterName() + ",status=ok,address=" + master.address() + ",slaves=" + replicas
+                            + ",sentinels=" + topology.endpoints().size());
+        }
+        return lines;
     }
 
     private void checkQuorum(CommandCall call, RedisTopology topology) {
@@ -162,10 +197,6 @@ public final class SentinelCommands implements CommandGroup {
     private void myId(CommandCall call) {
         CommandSupport.onResult(
                 source.fetch(), call, topology -> call.reply(Reply.bulk(RedisTopology.id(topology.self()))));
-    }
-
-    private static String address(NodeEndpoint node) {
-        return node.member().host() + ":" + node.respPort();
     }
 
     /** Describes a node with the common Sentinel fields, followed by the fields specific to its role. */

@@ -27,11 +27,6 @@ public final class SentinelNotifier {
     static final String DOWN = "+sdown";
     static final String SWITCHED = "+switch-master";
 
-    /**
-     * The master name for clients, such as ioredis, that subscribe without querying the master on the same connection.
-     */
-    private static final String DEFAULT_MASTER_NAME = "mymaster";
-
     private final RedisTopology.Source source;
     private final Clients clients;
     private final LongSupplier wallMillis;
@@ -47,10 +42,6 @@ public final class SentinelNotifier {
         this.source = source;
         this.clients = clients;
         this.wallMillis = wallMillis;
-    }
-
-    static String nameFor(ClientSession session) {
-        return session.masterName().isEmpty() ? DEFAULT_MASTER_NAME : session.masterName();
     }
 
     /**
@@ -83,10 +74,11 @@ public final class SentinelNotifier {
     }
 
     private void publish(ClientSession session, NodeEndpoint lost, RedisTopology topology) {
-        if (!session.subscriptions().isSubscribed()) {
+        if (!session.connection().mode().isSentinel()
+                || !session.subscriptions().isSubscribed()) {
             return;
         }
-        String name = nameFor(session);
+        String name = session.masterName();
         NodeEndpoint master =
                 SentinelMasterSelector.of(topology, name, session.connection().host(), wallMillis.getAsLong());
         if (master != null) {

@@ -17,10 +17,13 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.Authenticator;
 import io.murmur.security.Security;
 import io.murmur.security.User;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -155,14 +158,18 @@ public final class ConnectionCommands implements CommandGroup {
     }
 
     private static Reply helloReply(ClientSession session) {
-        return new Reply.Pairs(List.of(
+        ServerMode mode = session.connection().mode();
+        List<Map.Entry<Reply, Reply>> fields = new ArrayList<>(List.of(
                 CommandSupport.pair("server", Reply.bulk("redis")),
                 CommandSupport.pair("version", Reply.bulk(InfoReport.REDIS_VERSION)),
                 CommandSupport.pair("proto", Reply.number(session.protocol())),
                 CommandSupport.pair("id", Reply.number(session.id())),
-                CommandSupport.pair("mode", Reply.bulk("cluster")),
-                CommandSupport.pair("role", Reply.bulk("master")),
-                CommandSupport.pair("modules", Reply.EMPTY_ARRAY)));
+                CommandSupport.pair("mode", Reply.bulk(mode.text()))));
+        if (mode != ServerMode.SENTINEL) {
+            fields.add(CommandSupport.pair("role", Reply.bulk("master")));
+        }
+        fields.add(CommandSupport.pair("modules", Reply.EMPTY_ARRAY));
+        return new Reply.Pairs(fields);
     }
 
     private void auth(CommandCall call) {

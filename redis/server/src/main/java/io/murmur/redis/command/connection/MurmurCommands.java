@@ -2,6 +2,7 @@ package io.murmur.redis.command.connection;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.ring.Caches;
+import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
@@ -14,13 +15,15 @@ import io.murmur.redis.session.CommandCall;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Implements MURMUR, the extension command that selects consistency levels and caches. */
+/** Implements MURMUR, the extension command that selects consistency levels and caches, and lists the nodes. */
 public final class MurmurCommands implements CommandGroup {
 
     private final Caches caches;
+    private final RedisTopology.Source source;
 
-    public MurmurCommands(Caches caches) {
+    public MurmurCommands(Caches caches, RedisTopology.Source source) {
         this.caches = caches;
+        this.source = source;
     }
 
     @Override
@@ -29,6 +32,7 @@ public final class MurmurCommands implements CommandGroup {
         handlers.add("murmur|with", call -> call.fail("ERR MURMUR WITH cannot be nested in another command"));
         handlers.add("murmur|cache", this::cache);
         handlers.add("murmur|caches", this::caches);
+        handlers.add("murmur|nodes", this::nodes);
     }
 
     private void level(CommandCall call) {
@@ -81,5 +85,16 @@ public final class MurmurCommands implements CommandGroup {
 
     private void caches(CommandCall call) {
         call.reply(Reply.arrayOf(caches.names(), Reply::bulk));
+    }
+
+    private void nodes(CommandCall call) {
+        boolean isExternal = call.session().connection().isExternal();
+        CommandSupport.onResult(
+                source.fetch(),
+                call,
+                topology -> call.reply(Reply.arrayOf(
+                        topology.redisServers(isExternal),
+                        node -> Reply.array(
+                                Reply.bulk(node.member().host()), Reply.bulk(Integer.toString(node.respPort()))))));
     }
 }

@@ -12,6 +12,7 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.SessionErrors;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.SessionWrites;
 import java.util.Arrays;
 import java.util.List;
@@ -145,7 +146,9 @@ public final class WaitCommand implements CommandGroup {
         void start() {
             if (recentWrites.isEmpty()) {
                 // Without writes there is nothing to wait for, as in Redis, and no replica to query.
-                call.reply(toReply.apply(1));
+                // A cluster client takes the minimum over all masters, which this reply must not lower.
+                boolean isClusterMode = call.session().connection().mode() == ServerMode.CLUSTER;
+                call.reply(toReply.apply(isClusterMode ? call.cache().replicas() : 1));
                 return;
             }
             if (timeoutMillis > 0) {

@@ -5,17 +5,17 @@ import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
 import io.murmur.protocol.schema.Wire.Max;
 
 /**
- * The ports at which Redis cluster clients reach a node.
+ * The numbers under which clients reach a node's cluster-mode port or its Sentinel port.
  *
  * @param port the listening port, 1 to 65535
  * @param externalPort the port on the host of the node's {@link ExternalAddress}, 1 to 65535; unused without one
  */
-public record ClusterModePorts(
+public record AdvertisedPorts(
         @Max(MAX_PORT) int port, @Max(MAX_PORT) int externalPort) {
 
-    public ClusterModePorts {
+    public AdvertisedPorts {
         if (port < 1 || port > 65535 || externalPort < 1 || externalPort > 65535) {
-            throw new IllegalArgumentException("cluster-mode ports must be 1 to 65535: " + port + ", " + externalPort);
+            throw new IllegalArgumentException("advertised ports must be 1 to 65535: " + port + ", " + externalPort);
         }
     }
 }
