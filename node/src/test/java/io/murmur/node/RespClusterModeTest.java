@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -210,6 +211,7 @@ class RespClusterModeTest {
     }
 
     @Test
+    @Tag("soak")
     void redirectsClientThatKeepsSendingKeysOfAnotherMaster() throws IOException {
         int port = cluster.node("b").clusterModePort();
         String get = "GET " + keysIn(run(port, "KEYS *")).getFirst();

@@ -199,6 +199,17 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         }
     }
 
+    /**
+     * Sends a full invalidation to a connection if it is tracking. Jedis checks for messages before each cache hit,
+     * but does not notice a closed connection. Call it on the connection's event loop, after the last reply.
+     */
+    public void invalidateBeforeClose(ClientSession session) {
+        TrackingState.Options options = session.tracking().options();
+        if (options != null) {
+            send(session, options, Reply.NIL);
+        }
+    }
+
     private void unsubscribeIfIdle(long nowMillis) {
         if (hasBecomeIdle.getAndSet(false)) {
             unsubscribeAtMillis = nowMillis + UNSUBSCRIBE_DELAY_MILLIS;

@@ -38,8 +38,9 @@ public final class Redirects {
     /**
      * How long a client may send keys of other masters before it is redirected. Nodes detect a failure at different
      * times, so the client's slot map may briefly be newer than this node's. The delay also prevents redirect loops.
+     * It covers two of Redisson's refreshes, because that client cannot follow a redirect to an unknown node.
      */
-    private static final long STALE_MAP_NANOS = 3_000_000_000L;
+    private static final long STALE_MAP_NANOS = 10_000_000_000L;
 
     /**
      * Replaces {@link #STALE_MAP_NANOS} for a user with a password. The new master has probably just restarted, and must

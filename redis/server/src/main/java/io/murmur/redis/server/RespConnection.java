@@ -118,8 +118,10 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private boolean isPaused;
     private boolean isProcessing;
-    /** Whether reading has stopped. Requests that were already received still run. */
+    /** Whether reading has stopped, unless {@link #isFinishingTransaction}. Received requests still run. */
     private volatile boolean isDraining;
+
+    private boolean isNodeStopping;
 
     private volatile boolean isInputShutDown;
     private volatile State state = State.SERVING;
@@ -234,6 +236,19 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         });
     }
 
+    /**
+     * Closes the connection like {@link #closeGracefully}, but between transactions: a client that reconnects would
+     * send the rest of one without its {@code WATCH} or {@code MULTI}. Thread-safe.
+     */
+    void closeForShutdown() {
+        channel.eventLoop().execute(() -> isNodeStopping = true);
+        closeGracefully();
+    }
+
+    private boolean isFinishingTransaction() {
+        return isNodeStopping && !isInputShutDown && session.transaction().isInProgress();
+    }
+
     private void stopStartingCommands() {
         closeAfterReplies();
         waiting = null;
@@ -271,6 +286,9 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void flushAndClose() {
+        if (isNodeStopping) {
+            server.tracking().invalidateBeforeClose(session);
+        }
         state = State.CLOSED;
         auth.stop();
         session.stopTracking();
@@ -372,7 +390,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
                     waiting = next;
                     break;
                 }
-                if (hasGivenUpDuringWait()) {
+                if (hasGivenUpDuringWait()
+                        || (isNodeStopping && session.transaction().isStartedBy(next.command()))) {
                     closeAfterReplies();
                     break;
                 }
@@ -398,7 +417,8 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         requests.release(state != State.SERVING);
         slowCommands.setWaitingForMemory(requests.isWaitingForMemory());
         replies.buffers().update();
-        if (isDraining && waiting == null && pipeline.isEmpty() && hasCapacity()) {
+        boolean isInputDone = isDraining && !isFinishingTransaction();
+        if (isInputDone && waiting == null && pipeline.isEmpty() && hasCapacity()) {
             // Any remaining input is an incomplete request.
             closeAfterReplies();
         }
@@ -410,7 +430,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             backlogSinceNanos = backlogSinceNanos == null ? busySinceNanos : backlogSinceNanos;
         }
         boolean shouldStopReading =
-                isDraining || state != State.SERVING || (stall.isStalled() ? isBacklogFull() : isBusy);
+                isInputDone || state != State.SERVING || (stall.isStalled() ? isBacklogFull() : isBusy);
         if (channel.config().isAutoRead() == shouldStopReading && state != State.CLOSED) {
             channel.config().setAutoRead(!shouldStopReading);
             if (!shouldStopReading) {

@@ -496,7 +496,7 @@ public final class RespServer implements Clients {
         }
         isDraining = true;
         listening().forEach(port -> port.close().awaitUninterruptibly());
-        connections.values().forEach(RespConnection::closeGracefully);
+        connections.values().forEach(RespConnection::closeForShutdown);
     }
 
     /**

@@ -63,6 +63,17 @@ public final class QueuedTransaction {
         return isOpen;
     }
 
+    /** Returns whether the transaction {@link #isOpen}, or depends on an earlier {@code WATCH}. */
+    public boolean isInProgress() {
+        return isOpen || !watched.isEmpty() || incompleteWatches > 0;
+    }
+
+    /** Returns whether a command would be the first of a transaction. */
+    public boolean isStartedBy(Command command) {
+        return !isInProgress()
+                && (command.name().equals("multi") || command.name().equals("watch"));
+    }
+
     /** Starts a transaction, for {@code MULTI}. */
     public void open(@Nullable User user) {
         isOpen = true;

@@ -437,6 +437,21 @@ class CommandBatcherTest {
         assertThat(channel.isOpen()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shutdownCompletesOpenTransactionButStartsNoOther(int sentBefore) {
+        List<String> lines = List.of("watch a", "multi", "incr a", "incr a", "exec", "multi", "incr a");
+        send(String.join("\n", lines.subList(0, sentBefore)));
+        connection.closeForShutdown();
+        commitAll();
+        assertThat(channel.config().isAutoRead()).isTrue();
+
+        send(String.join("\n", lines.subList(sentBefore, lines.size())));
+        commitAll();
+        assertThat(replies()).endsWith(numbers(1, 2));
+        assertThat(channel.isOpen()).isFalse();
+    }
+
     @Test
     void batchesOnlyLongRunsOfPlainWrites() {
         send(times(CommandBatch.MIN_PLAIN_COMMANDS, "set a 1"));

@@ -170,10 +170,10 @@ class RedirectsTest {
         MasterSlots.Assignment map = currentMap();
 
         assertThat(sendAt(0, map, false)).isNull();
-        assertThat(sendAt(2, map, false)).isNull();
-        assertThat(sendAt(3, map, true)).isNull();
-        assertThat(sendAt(3, map, false)).matches("MOVED \\d+ 10\\.1\\.0\\.[01]:6379");
-        assertThat(sendAt(4, map, false)).isNull();
+        assertThat(sendAt(9, map, false)).isNull();
+        assertThat(sendAt(10, map, true)).isNull();
+        assertThat(sendAt(10, map, false)).matches("MOVED \\d+ 10\\.1\\.0\\.[01]:6379");
+        assertThat(sendAt(11, map, false)).isNull();
     }
 
     @Test
@@ -181,10 +181,10 @@ class RedirectsTest {
         MasterSlots.Assignment map = currentMap();
         sendAt(0, map, false);
 
-        String moved = sendAt(3, map, false);
+        String moved = sendAt(10, map, false);
 
-        assertThat(sendAt(3, map, true)).isNull();
-        assertThat(sendAt(3, map, false)).isNotNull().isEqualTo(moved);
+        assertThat(sendAt(10, map, true)).isNull();
+        assertThat(sendAt(10, map, false)).isNotNull().isEqualTo(moved);
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.StubCommands;
+import io.murmur.redis.session.TrackingState;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
@@ -1247,6 +1248,19 @@ class RespConnectionTest {
 
         assertThat(replies()).isEqualTo("$7|set a 1|");
         assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void drainInvalidatesClientCacheAfterLastReply() {
+        ClientSession session = channel.pipeline().get(RespConnection.class).session();
+        session.setProtocol(3);
+        server.tracking().start(session, new TrackingState.Options(0, null, TrackingState.Mode.ALL, false), () -> {});
+        send("get a");
+        server.drain(Redirects.Targets.NONE);
+        channel.runPendingTasks();
+        complete("get a");
+
+        assertThat(replies()).isEqualTo("$5|get a|>2|$10|invalidate|_|");
     }
 
     @Test

@@ -1,8 +1,11 @@
 package io.murmur.testing.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.murmur.cli.NodeProcesses;
 import io.murmur.cli.demo.LocalCluster;
@@ -16,13 +19,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.redisson.Redisson;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.csc.CacheConfig;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 
 /** Verifies that each increment is applied exactly once during a rolling restart, although clients retry. */
 @Tag("redis")
@@ -81,8 +88,8 @@ class RollingRestartTest {
             List<Counter> counters = new ArrayList<>();
             for (int i = 0; i < COUNTERS_PER_LIBRARY; i++) {
                 int port = cluster.clusterModePort(i % NODES);
-                counters.add(counter("jedis " + i, () -> jedis(port)));
-                counters.add(counter("lettuce " + i, () -> lettuce(port)));
+                counters.add(new Counter("jedis " + i, jedis(port)));
+                counters.add(new Counter("lettuce " + i, lettuce(port)));
             }
             List<Thread> threads = counters.stream()
                     .map(counter -> Thread.ofPlatform().daemon().start(counter::count))
@@ -94,17 +101,22 @@ class RollingRestartTest {
                     .start();
             assertThat(ioredis.inputReader().readLine()).isEqualTo("counting");
             Writers applications = applications(cluster);
+            List<SteadyWriter> writers =
+                    List.of(redissonWriter(cluster.clusterModePort(0)), transactionWriter(cluster.respPort(0)));
             for (int node = 0; node < NODES; node++) {
                 // Send enough requests for the nodes to detect that these clients route by slot.
                 for (int i = 0; i < 5; i++) {
                     applications.awaitMore();
                 }
-                cluster.process(node).destroy();
-                cluster.process(node).onExit().join();
+                stopAndCheckClientCache(cluster, node);
                 awaitMore(counters);
                 cluster.start(node);
                 cluster.awaitReady(node);
                 awaitMore(counters);
+            }
+            for (SteadyWriter writer : writers) {
+                writer.stop();
+                assertThat(writer.failures()).as(writer.name()).isEmpty();
             }
             ioredis.getOutputStream().close();
             assertThat(ioredis.inputReader().readLine()).isEqualTo("PASSED");
@@ -130,6 +142,20 @@ class RollingRestartTest {
         }
     }
 
+    /** Stops a node, and verifies that Jedis no longer returns a value that it has cached from that node. */
+    private static void stopAndCheckClientCache(LocalCluster cluster, int node) {
+        try (var jedis = redis.clients.jedis.RedisClient.builder()
+                .hostAndPort("127.0.0.1", cluster.respPort(node))
+                .clientConfig(JedisCalls.CONFIG)
+                .cacheConfig(CacheConfig.builder().build())
+                .build()) {
+            jedis.get("cached");
+            cluster.process(node).destroy();
+            cluster.process(node).onExit().join();
+            assertThatThrownBy(() -> jedis.get("cached")).isInstanceOf(JedisConnectionException.class);
+        }
+    }
+
     /** Starts clients with default settings that write many keys. */
     private static Writers applications(LocalCluster cluster) {
         List<Endpoint> seeds = IntStream.range(0, NODES)
@@ -147,8 +173,26 @@ class RollingRestartTest {
         });
     }
 
-    private Counter counter(String key, Supplier<RedisClientAdapter> connect) {
-        return new Counter(key, connect.get());
+    private static SteadyWriter redissonWriter(int port) {
+        Config config = new Config();
+        config.useClusterServers().addNodeAddress("redis://127.0.0.1:" + port);
+        RedissonClient client = Redisson.create(config);
+        return SteadyWriter.start("redisson", key -> client.getBucket(key).set(key), client::shutdown);
+    }
+
+    /** Starts a client that is almost always inside a transaction: each call ends one and begins the next. */
+    private static SteadyWriter transactionWriter(int port) {
+        RedisClient client = RedisClient.create(RedisURI.create("127.0.0.1", port));
+        RedisCommands<String, String> commands = client.connect().sync();
+        commands.multi();
+        return SteadyWriter.start(
+                "transactions",
+                key -> {
+                    commands.set(key, key);
+                    commands.exec();
+                    commands.multi();
+                },
+                client::shutdown);
     }
 
     private static void awaitMore(List<Counter> counters) {

@@ -109,6 +109,10 @@ final class SteadyWriter {
         return List.copyOf(acknowledged);
     }
 
+    synchronized List<String> failures() {
+        return List.copyOf(failures);
+    }
+
     /** Resets the failures and the maximum latency for the next phase. */
     synchronized void resetStatistics() {
         failures.clear();

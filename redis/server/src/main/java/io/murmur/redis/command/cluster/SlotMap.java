@@ -102,7 +102,7 @@ public final class SlotMap {
             return member.region().equals(region);
         }
 
-        /** Rotates the nearby owners so that the master is first. This also spreads redirects over the others. */
+        /** Rotates the nearby owners so that the master is first. */
         List<RedisTopology.NodeEndpoint> startingWith(RedisTopology.@Nullable NodeEndpoint master) {
             int index = master == null ? 0 : near.indexOf(master);
             List<RedisTopology.NodeEndpoint> all = new ArrayList<>(near.subList(index, near.size()));
@@ -112,14 +112,21 @@ public final class SlotMap {
         }
     }
 
-    /** Returns the {@code host:port} of another owner for each slot, or an empty string if there is none. */
+    /**
+     * Returns the {@code host:port} of another owner for each slot, or an empty string if there is none. Prefers the
+     * nearby owner that has run longest: Redisson cannot follow a redirect to a node that it has not rediscovered
+     * since a restart.
+     */
     public static List<String> redirectAddresses(RedisTopology topology, int replicas) {
         String[] addresses = new String[Slots.COUNT];
         Arrays.fill(addresses, "");
+        Comparator<RedisTopology.NodeEndpoint> preference = Comparator.comparing(topology::isInLocalRegion)
+                .reversed()
+                .thenComparingLong(RedisTopology.NodeEndpoint::startedSeconds);
         for (Range range : of(topology, replicas)) {
             String address = range.owners().stream()
                     .filter(owner -> !owner.member().id().equals(topology.self()))
-                    .findFirst()
+                    .min(preference)
                     .map(owner -> owner.member().host() + ":" + owner.respPort())
                     .orElse("");
             Arrays.fill(addresses, range.first(), range.last() + 1, address);

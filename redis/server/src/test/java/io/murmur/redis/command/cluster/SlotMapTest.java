@@ -87,11 +87,13 @@ public class SlotMapTest {
     }
 
     @Test
-    void rotatesFirstReplicaAmongOwners() {
-        List<SlotMap.Range> ranges = SlotMap.of(topology(3, 0), 3);
+    void redirectsToOwnerThatHasRunLongest() {
+        RedisTopology topology = topology(3, 0);
+        topology.endpoints()
+                .replaceAll((id, node) -> new RedisTopology.NodeEndpoint(
+                        node.member(), 6379, true, node.member().name().equals("n0") ? 200 : 100));
 
-        assertThat(ranges.stream().map(range -> range.owners().get(1)).distinct())
-                .hasSize(3);
+        assertThat(SlotMap.redirectAddresses(topology, 3).stream().distinct()).containsExactly("10.1.0.1:6379");
     }
 
     @Test
