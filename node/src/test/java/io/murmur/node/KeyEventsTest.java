@@ -312,11 +312,12 @@ class KeyEventsTest {
         }
         assertThat(events)
                 .containsExactly(
-                        "__subkeyspace@0__:h hset|1:a,2:bc",
-                        "__subkeyevent@0__:hset 1:h|1:a,2:bc",
+                        "__subkeyspace@0__:h hset|1:a,2:bc,1:a",
+                        "__subkeyevent@0__:hset 1:h|1:a,2:bc,1:a",
                         "__subkeyspaceitem@0__:h\na hset",
                         "__subkeyspaceitem@0__:h\nbc hset",
-                        "__subkeyspaceevent@0__:hset|h 1:a,2:bc",
+                        "__subkeyspaceitem@0__:h\na hset",
+                        "__subkeyspaceevent@0__:hset|h 1:a,2:bc,1:a",
                         "__subkeyspace@0__:h hdel|2:bc",
                         "__subkeyevent@0__:hdel 1:h|2:bc",
                         "__subkeyspaceitem@0__:h\nbc hdel",

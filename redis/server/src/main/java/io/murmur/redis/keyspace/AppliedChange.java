@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
  * The result of applying a change function to a key. If the function is retried, only the committed attempt is
  * reported.
  *
+ * @param wasAbsent whether the key did not exist before
  * @param change the modification, or null if the function only read the key; {@code WAIT} ignores such operations
  * @param thrown the exception that the function threw, if any; the key is then unchanged
  */
 record AppliedChange<R>(
         @Nullable R result,
+        boolean wasAbsent,
         @Nullable KeyChange change,
         @Nullable RuntimeException thrown) {
 
@@ -39,7 +41,8 @@ record AppliedChange<R>(
                         step = new Update.Remove<>(step.result());
                     }
                     Cell.Live before = Placeholders.toNull(Cell.visible(current, now));
-                    AppliedChange<R> applied = new AppliedChange<>(step.result(), KeyChange.of(before, step), null);
+                    AppliedChange<R> applied =
+                            new AppliedChange<>(step.result(), before == null, KeyChange.of(before, step), null);
                     return switch (step) {
                         case Update.Keep<R> ignored -> new Update.Keep<>(applied);
                         case Update.Put<R> put ->
@@ -50,7 +53,7 @@ record AppliedChange<R>(
                     if (!(RunResult.of(e) instanceof RunResult.Fail)) {
                         throw e;
                     }
-                    return new Update.Keep<>(new AppliedChange<>(null, null, e));
+                    return new Update.Keep<>(new AppliedChange<>(null, false, null, e));
                 }
             }
         };

@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -208,7 +209,7 @@ public final class ClusterKeyspace implements Keyspace {
                 case ClientReply.Value value -> {
                     Cell.Live cell = Placeholders.toNull(value.cell());
                     if (cell == null) {
-                        notifier.missed(call, key);
+                        notifier.missed(call, key, false);
                     }
                     call.session().tracking().readVersion(get.key(), value.seen(), value.cell());
                     callback.accept(cell);
@@ -359,14 +360,14 @@ public final class ClusterKeyspace implements Keyspace {
             // Only an atomic operation can commit a root, or provide the previous value for notifications.
             long expiresAtMillis = StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, wallMillis());
             call.session().tracking().wrote(key(call, key), timeToLiveMillis, clock);
-            boolean hasTtl = timeToLiveMillis > 0;
+
             UpdateFunction<KeyChange> replace = (current, now) -> {
                 TypedValue string = encodeString(call, key, value);
                 return new UpdateFunction.Update.Put<>(
                         string,
                         // The upload of the pages does not count towards the TTL.
                         isPaged ? StagedKeyspace.expiresAtMillis(call, timeToLiveMillis, now) : expiresAtMillis,
-                        KeyChange.written(current, string, hasTtl, List.of()),
+                        KeyChange.written(current, string, KeyChange.Ttl.of(timeToLiveMillis), List.of()),
                         false);
             };
             Consistency level = isPaged ? call.levels().atomic() : unconditionalLevel(call);
@@ -475,10 +476,13 @@ public final class ClusterKeyspace implements Keyspace {
             put(call, pairs.get(0), pairs.get(1), timeToLiveMillis, others);
             return;
         }
-        List<ClientRequest.PutEntry> entries = new ArrayList<>();
+        // The entries of a request are unordered, so only the last value of a repeated key is sent.
+        Map<Key, ClientRequest.PutEntry> byKey = new LinkedHashMap<>();
         for (int i = 0; i < pairs.size(); i += 2) {
-            entries.add(new ClientRequest.PutEntry(key(call, pairs.get(i)), TypedValue.string(pairs.get(i + 1))));
+            Key key = key(call, pairs.get(i));
+            byKey.put(key, new ClientRequest.PutEntry(key, TypedValue.string(pairs.get(i + 1))));
         }
+        List<ClientRequest.PutEntry> entries = List.copyOf(byKey.values());
         sendInBatches(
                 call,
                 call,
@@ -586,6 +590,9 @@ public final class ClusterKeyspace implements Keyspace {
         update(call, operation, key(call, key), level, change, outcome -> {
             switch (outcome) {
                 case CasOutcome.Done<AppliedChange<R>> done -> {
+                    if (done.result().wasAbsent()) {
+                        notifier.missed(call, key, true);
+                    }
                     notifier.changed(call, key, done.result().change());
                     callback.accept(done.result().result());
                 }

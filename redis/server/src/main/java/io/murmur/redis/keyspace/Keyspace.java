@@ -124,7 +124,7 @@ public interface Keyspace {
     /**
      * Writes several strings unconditionally, in one transaction if the write level is a majority.
      *
-     * @param pairs alternating keys and values
+     * @param pairs alternating keys and values; for a repeated key, the last value wins
      */
     void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback);
 

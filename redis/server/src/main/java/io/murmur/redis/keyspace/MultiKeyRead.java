@@ -147,6 +147,11 @@ final class MultiKeyRead {
     }
 
     private void complete() {
+        for (int index = 0; index < found.size(); index++) {
+            if (found.get(index) == null) {
+                keyspace.notifier().missed(call, arguments.get(index), false);
+            }
+        }
         callback.accept(found);
     }
 }

@@ -11,6 +11,7 @@ import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
+import io.murmur.model.KeyEvent;
 import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -299,9 +300,18 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         }
     }
 
+    /** Returns the value of a key, and reports a {@linkplain KeyspaceNotifier#missed miss} if it has none. */
+    private Cell.@Nullable Live lookUp(CommandCall call, Key key, boolean isUpdate) {
+        Cell.Live cell = liveCell(key);
+        if (cell == null && call.cache().events().contains(KeyEvent.MISS)) {
+            afterCommit(() -> notifier.missed(call, key.bytes(), isUpdate));
+        }
+        return cell;
+    }
+
     private <R> R applyChange(CommandCall call, byte[] bytes, UpdateFunction<R> change) {
         Key key = use(call, bytes);
-        Cell.Live before = liveCell(key);
+        Cell.Live before = lookUp(call, key, true);
         UpdateFunction.Update<R> step = withPages(() -> change.apply(before, wallMillis));
         KeyChange keyChange = KeyChange.of(before, step);
         if (keyChange != null) {
@@ -325,13 +335,13 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
-        callback.accept(liveCell(use(call, key)));
+        callback.accept(lookUp(call, use(call, key), false));
     }
 
     @Override
     public void getAll(CommandCall call, List<byte[]> keys, Consumer<List<Cell.@Nullable Live>> callback) {
         List<Cell.@Nullable Live> cells = new ArrayList<>();
-        keys.forEach(key -> cells.add(liveCell(use(call, key))));
+        keys.forEach(key -> cells.add(lookUp(call, use(call, key), false)));
         callback.accept(cells);
     }
 
@@ -367,8 +377,9 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
 
     @Override
     public void count(CommandCall call, List<byte[]> keys, LongConsumer callback) {
-        callback.accept(
-                keys.stream().filter(key -> liveCell(use(call, key)) != null).count());
+        callback.accept(keys.stream()
+                .filter(key -> lookUp(call, use(call, key), false) != null)
+                .count());
     }
 
     @Override
@@ -377,7 +388,8 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
         Key used = use(call, key);
         // Without notifications, the write does not depend on the previous value.
         if (!call.cache().events().isEmpty()) {
-            notifyAfterCommit(call, key, KeyChange.written(liveCell(used), value, timeToLiveMillis > 0, List.of()));
+            notifyAfterCommit(
+                    call, key, KeyChange.written(liveCell(used), value, KeyChange.Ttl.of(timeToLiveMillis), List.of()));
         }
         stageWrite(used, value, expiresAtMillis(call, timeToLiveMillis, wallMillis), false);
         callback.run();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param existed whether the key existed before the command
  * @param exists whether the key exists now
- * @param hasNewExpiry whether the command set a new expiry time
+ * @param ttl how the key's expiry time changed
  * @param hasTypeChanged whether the type of the value changed
  * @param fieldChanges the changes to hash fields or set members, if known
  * @param isPreviousKnown whether the previous value is known; if not, the key is assumed to have existed
@@ -23,24 +23,34 @@ import org.jspecify.annotations.Nullable;
 public record KeyChange(
         boolean existed,
         boolean exists,
-        boolean hasNewExpiry,
+        Ttl ttl,
         boolean hasTypeChanged,
         List<FieldChange> fieldChanges,
         boolean isPreviousKnown,
         List<StreamEvent> streamEvents) {
 
-    KeyChange(
-            boolean existed,
-            boolean exists,
-            boolean hasNewExpiry,
-            boolean hasTypeChanged,
-            List<FieldChange> fieldChanges,
-            boolean isPreviousKnown) {
-        this(existed, exists, hasNewExpiry, hasTypeChanged, fieldChanges, isPreviousKnown, List.of());
+    /** A change of a key's expiry time. */
+    public enum Ttl {
+        UNCHANGED,
+        SET,
+        REMOVED;
+
+        private static Ttl between(long beforeMillis, long afterMillis) {
+            return beforeMillis == afterMillis ? UNCHANGED : afterMillis == Cell.NEVER ? REMOVED : SET;
+        }
+
+        /** Returns the change of a write with a TTL in milliseconds, which is 0 or less if it specifies none. */
+        public static Ttl of(long timeToLiveMillis) {
+            return timeToLiveMillis > 0 ? SET : UNCHANGED;
+        }
+    }
+
+    KeyChange(boolean existed, boolean exists, List<FieldChange> fieldChanges) {
+        this(existed, exists, Ttl.UNCHANGED, false, fieldChanges, true, List.of());
     }
 
     /** The deletion of an existing key. */
-    static final KeyChange DELETED = new KeyChange(true, false, false, false, List.of(), true);
+    static final KeyChange DELETED = new KeyChange(true, false, List.of());
 
     /** Describes the effect of an atomic operation, or returns null if it leaves the key unchanged. */
     public static @Nullable KeyChange of(Cell.@Nullable Live before, Update<?> step) {
@@ -51,27 +61,27 @@ public record KeyChange(
                 step.result() instanceof ReplyWithFieldChanges reply ? reply.fieldChanges() : List.of();
         return switch (step) {
             case Update.Keep<?> ignored -> null;
-            case Update.Remove<?> ignored -> new KeyChange(before != null, false, false, false, fieldChanges, true);
+            case Update.Remove<?> ignored -> new KeyChange(before != null, false, fieldChanges);
             case Update.Put<?> put
             when put.result() instanceof ReplyWithStreamEvents reply ->
-                new KeyChange(before != null, true, false, false, List.of(), true, reply.events());
+                new KeyChange(before != null, true, Ttl.UNCHANGED, false, List.of(), true, reply.events());
             case Update.Put<?> put -> {
-                boolean isSame = before != null && before.expiresAtMillis() == put.expiresAtMillis();
-                yield written(before, put.value(), put.expiresAtMillis() != Cell.NEVER && !isSame, fieldChanges);
+                long previousMillis = before == null ? Cell.NEVER : before.expiresAtMillis();
+                yield written(before, put.value(), Ttl.between(previousMillis, put.expiresAtMillis()), fieldChanges);
             }
         };
     }
 
     /** Describes a deletion. */
     public static KeyChange removed(Cell.@Nullable Live before) {
-        return new KeyChange(before != null, false, false, false, List.of(), true);
+        return new KeyChange(before != null, false, List.of());
     }
 
     /** Describes a write whose previous value is known. */
     public static KeyChange written(
-            Cell.@Nullable Live before, TypedValue value, boolean hasNewExpiry, List<FieldChange> fieldChanges) {
+            Cell.@Nullable Live before, TypedValue value, Ttl ttl, List<FieldChange> fieldChanges) {
         boolean hasTypeChanged = before != null && !ValueType.name(before).equals(ValueType.name(value));
-        return new KeyChange(before != null, true, hasNewExpiry, hasTypeChanged, fieldChanges, true);
+        return new KeyChange(before != null, true, ttl, hasTypeChanged, fieldChanges, true, List.of());
     }
 
     /**
@@ -80,11 +90,16 @@ public record KeyChange(
      * @param timeToLiveMillis the TTL, or 0 or less if the write does not specify one
      */
     public static KeyChange overwritten(long timeToLiveMillis) {
-        return new KeyChange(true, true, timeToLiveMillis > 0, false, List.of(), false);
+        return new KeyChange(true, true, Ttl.of(timeToLiveMillis), false, List.of(), false, List.of());
     }
 
     /** Describes a write for which only the key's previous existence is known. */
     static KeyChange stored(boolean existed, long timeToLiveMillis) {
-        return new KeyChange(existed, true, timeToLiveMillis > 0, false, List.of(), true);
+        return new KeyChange(existed, true, Ttl.of(timeToLiveMillis), false, List.of(), true, List.of());
+    }
+
+    /** Returns whether the command created the key, even if it then removed all elements again. */
+    boolean isCreation() {
+        return !existed && (exists || !fieldChanges.isEmpty());
     }
 }

@@ -5,21 +5,27 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.murmur.cluster.message.Publication;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.datatypes.stream.StreamEvent;
+import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.Key;
 import io.murmur.model.KeyEvent;
 import io.murmur.model.KeyKind;
+import io.murmur.redis.pubsub.KeyChange.Ttl;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.CommandTable;
 import io.murmur.redis.session.KeyspaceEvent;
+import io.murmur.security.Permission;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -30,7 +36,7 @@ public final class KeyspaceNotifier {
 
     private static final Set<String> OTHER_ZADD_OPTIONS = Set.of("nx", "xx", "gt", "lt", "ch");
 
-    private static final KeyspaceEvent DELETED = new KeyspaceEvent(KeyEvent.GENERIC, "del");
+    private static final Set<String> EXPIRY_OPTIONS = Set.of("ex", "px", "exat", "pxat");
 
     private final Consumer<Publication> channels;
 
@@ -59,18 +65,61 @@ public final class KeyspaceNotifier {
 
     /** Publishes the enabled notifications for a command's change to a key. */
     public void changed(CommandCall call, byte[] key, @Nullable KeyChange change) {
-        Set<KeyEvent> enabledEvents = call.cache().events();
-        if (enabledEvents.isEmpty() || change == null || call.keyKind() != KeyKind.ENTRY) {
+        if (call.cache().events().isEmpty() || change == null || call.keyKind() != KeyKind.ENTRY) {
             return;
         }
-        KeyspaceEvent event = event(call.request(), key, change);
-        Notification notification =
-                new Notification(subscriberCache(call), call.cache().name(), key, enabledEvents);
+        CommandRequest request = call.request();
+        boolean isFirst = Arrays.equals(request.argument(1), key);
+        KeyspaceEvent event = event(request, isFirst, change);
+        Notification notification = notification(call, key);
         if (!change.streamEvents().isEmpty()) {
             notification.publishStreamEvents(change);
-        } else if (event != null) {
-            notification.publishAll(event, change);
+        } else if (event != null && !event.name().equals("rename_from")) {
+            notification.publishCreation(event, change);
+            KeyspaceEvent other = Objects.requireNonNull(event(request, !isFirst, change));
+            // A rename reports its source here. A rotation of a list is one change with two events.
+            if (!other.equals(event)
+                    && (other.name().equals("rename_from")
+                            || Arrays.equals(request.argument(1), request.argument(2)))) {
+                notification(call, request.argument(1)).publish(other.kind(), other.name());
+            }
+            notification.publishChange(event, change, ttlChange(request, change));
         }
+    }
+
+    private Notification notification(CommandCall call, byte[] key) {
+        CacheSettings cache = call.cache();
+        return new Notification(subscriberCache(call), cache.name(), key, cache.events());
+    }
+
+    /** Returns the change of the TTL that a command reports in addition to its own event. */
+    private static Ttl ttlChange(CommandRequest request, KeyChange change) {
+        Set<String> options = options(request);
+        if (!Collections.disjoint(options, EXPIRY_OPTIONS)) {
+            return options.contains("enx") ? change.ttl() : Ttl.SET;
+        }
+        return switch (request.name()) {
+            case "setex", "psetex" -> Ttl.SET;
+            default -> options.contains("persist") ? change.ttl() : Ttl.UNCHANGED;
+        };
+    }
+
+    /** Returns the lower-case options of a valid SET, MSETEX or INCREX, and none for other commands. */
+    private static Set<String> options(CommandRequest request) {
+        int index = switch (request.name()) {
+            case "set" -> 3;
+            case "msetex" -> 2 + 2 * (int) request.integer(1);
+            case "increx" -> 2;
+            default -> request.size();
+        };
+        Set<String> options = new HashSet<>();
+        while (index < request.size()) {
+            String option = request.text(index).toLowerCase(Locale.ROOT);
+            options.add(option);
+            // IFEQ and the other comparisons are followed by an arbitrary value.
+            index += option.startsWith("if") ? 2 : 1;
+        }
+        return options;
     }
 
     private static String nameOf(StreamEvent event) {
@@ -95,19 +144,39 @@ public final class KeyspaceNotifier {
      */
     public void changed(
             String subscriberCache, Key key, Set<KeyEvent> enabledEvents, String command, KeyChange change) {
-        new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents).publishAll(eventOf(command), change);
+        Notification notification = new Notification(subscriberCache, key.cache(), key.bytes(), enabledEvents);
+        notification.publishCreation(eventOf(command), change);
+        notification.publishChange(eventOf(command), change, command.equals("set") ? change.ttl() : Ttl.UNCHANGED);
     }
 
-    /** Publishes {@code keymiss}, if enabled, for a read of a missing key. */
-    public void missed(CommandCall call, byte[] key) {
-        if (call.cache().events().contains(KeyEvent.MISS) && call.keyKind() == KeyKind.ENTRY) {
-            new Notification(
-                            subscriberCache(call),
-                            call.cache().name(),
-                            key,
-                            call.cache().events())
-                    .publish(KeyEvent.MISS, "keymiss");
+    /**
+     * Publishes {@code keymiss}, if enabled, for an absent key that Redis would have looked up for reading.
+     *
+     * @param isUpdate whether the key was found absent by an update rather than by a read
+     */
+    public void missed(CommandCall call, byte[] key, boolean isUpdate) {
+        if (call.cache().events().contains(KeyEvent.MISS)
+                && call.keyKind() == KeyKind.ENTRY
+                && countsAsRead(call.request(), isUpdate)) {
+            notification(call, key).publish(KeyEvent.MISS, "keymiss");
         }
+    }
+
+    private static boolean countsAsRead(CommandRequest request, boolean isUpdate) {
+        return switch (request.name()) {
+            case "getdel", "getex", "getset", "pfmerge", "xack", "xackdel" -> true;
+            case "set" -> options(request).contains("get");
+            case "delex" -> request.size() > 2;
+            case "bitfield" -> !isUpdate;
+            case "watch", "memory", "scan", "clusterscan" -> false;
+            default -> {
+                Command.Access access =
+                        Objects.requireNonNull(CommandTable.find(request)).access();
+                yield !isUpdate
+                        && !(access.firstKey().contains(Permission.WRITE)
+                                && access.otherKeys().contains(Permission.WRITE));
+            }
+        };
     }
 
     /**
@@ -132,9 +201,8 @@ public final class KeyspaceNotifier {
         return CommandTable.get(command).events().getFirst();
     }
 
-    /** Returns the event that a command causes for one of its keys, or null if there is none. */
-    private static @Nullable KeyspaceEvent event(CommandRequest request, byte[] key, KeyChange change) {
-        boolean isFirst = Arrays.equals(request.argument(1), key);
+    /** Returns the event that a command causes for its first key or for the others, or null if there is none. */
+    private static @Nullable KeyspaceEvent event(CommandRequest request, boolean isFirst, KeyChange change) {
         return switch (request.name()) {
             case "getex" ->
                 new KeyspaceEvent(KeyEvent.GENERIC, request.is(request.size() - 1, "persist") ? "persist" : "expire");
@@ -146,6 +214,7 @@ public final class KeyspaceNotifier {
             case "lmpop", "blmpop" -> new KeyspaceEvent(KeyEvent.LIST, popsFrom(request, "left") ? "lpop" : "rpop");
             case "zmpop", "bzmpop" ->
                 new KeyspaceEvent(KeyEvent.SORTED_SET, popsFrom(request, "min") ? "zpopmin" : "zpopmax");
+            case "increx" -> eventOf(options(request).contains("byfloat") ? "incrbyfloat" : "increx");
             case "zadd" -> eventOf(hasIncrOption(request) ? "zincrby" : "zadd");
             default -> {
                 Command command = CommandTable.find(request);
@@ -186,28 +255,41 @@ public final class KeyspaceNotifier {
             this.enabledEvents = enabledEvents;
         }
 
-        void publishAll(KeyspaceEvent event, KeyChange change) {
-            if (!change.existed() && change.exists()) {
+        /** Publishes the events that precede the command's own. */
+        void publishCreation(KeyspaceEvent event, KeyChange change) {
+            if (change.isCreation() || (change.exists() && event.recreatesKey())) {
                 publish(KeyEvent.NEW, "new");
             }
-            if (change.isPreviousKnown() && change.existed() && change.exists() && event.replacesValue()) {
+            if (event.replacesValue()) {
+                publishReplacement(change);
+            }
+        }
+
+        /** Publishes the command's own event, and those that follow it. */
+        void publishChange(KeyspaceEvent event, KeyChange change, Ttl ttl) {
+            boolean isMoved = event.name().equals("move_from");
+            if (!change.fieldChanges().isEmpty()) {
+                publishFieldEvents(event, change.fieldChanges());
+            } else if (change.exists() || event.affectsElements() || isMoved) {
+                publish(event.kind(), event.name());
+            }
+            if (event.recreatesKey()) {
+                publishReplacement(change);
+            }
+            if (change.exists() && ttl != Ttl.UNCHANGED) {
+                publish(KeyEvent.GENERIC, ttl == Ttl.SET ? "expire" : "persist");
+            }
+            if ((change.existed() || change.isCreation()) && !change.exists() && !isMoved) {
+                publish(KeyEvent.GENERIC, "del");
+            }
+        }
+
+        private void publishReplacement(KeyChange change) {
+            if (change.isPreviousKnown() && change.existed() && change.exists()) {
                 publish(KeyEvent.OVERWRITTEN, "overwritten");
                 if (change.hasTypeChanged()) {
                     publish(KeyEvent.TYPE_CHANGED, "type_changed");
                 }
-            }
-            if (!change.fieldChanges().isEmpty()) {
-                publishFieldEvents(event, change.fieldChanges());
-            } else if (change.exists()
-                    || event.affectsElements()
-                    || event.name().endsWith("_from")) {
-                publish(event.kind(), event.name());
-            }
-            if (change.exists() && change.hasNewExpiry() && event.name().equals("set")) {
-                publish(KeyEvent.GENERIC, "expire");
-            }
-            if (change.existed() && !change.exists() && !event.name().endsWith("_from")) {
-                publish(DELETED.kind(), DELETED.name());
             }
         }
 
@@ -220,9 +302,9 @@ public final class KeyspaceNotifier {
 
         /** Publishes one event for each group of fields or members with the same kind of change. */
         private void publishFieldEvents(KeyspaceEvent event, List<FieldChange> parts) {
-            Map<String, Set<String>> byEvent = new LinkedHashMap<>();
+            Map<String, List<String>> byEvent = new LinkedHashMap<>();
             for (FieldChange part : parts) {
-                byEvent.computeIfAbsent(event.fieldEventName(part.kind()), ignored -> new LinkedHashSet<>())
+                byEvent.computeIfAbsent(event.fieldEventName(part.kind()), ignored -> new ArrayList<>())
                         .add(new String(part.name(), ISO_8859_1));
             }
             byEvent.forEach((name, names) -> {
@@ -234,7 +316,7 @@ public final class KeyspaceNotifier {
         }
 
         /** Publishes the subkey notifications, which name the changed hash fields. */
-        private void publishSubkeyEvents(String event, Set<String> names) {
+        private void publishSubkeyEvents(String event, List<String> names) {
             String keyName = new String(key, ISO_8859_1);
             String all = names.stream().map(Notification::lengthPrefixed).collect(Collectors.joining(","));
             if (enabledEvents.contains(KeyEvent.PARTS_BY_KEY)) {

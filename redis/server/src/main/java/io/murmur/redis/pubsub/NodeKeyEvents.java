@@ -50,7 +50,7 @@ public final class NodeKeyEvents {
 
     /** Publishes the keyspace notifications for expired hash fields or set members that no command has deleted. */
     public void elementsExpired(Key key, boolean isHash, List<FieldChange> elements) {
-        KeyChange change = new KeyChange(true, true, false, false, elements, true, List.of());
+        KeyChange change = new KeyChange(true, true, elements);
         notifier.changed(subscriberCache(key), key, events(key), isHash ? "hdel" : "srem", change);
     }
 

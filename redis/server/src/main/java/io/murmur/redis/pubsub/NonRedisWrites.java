@@ -185,8 +185,7 @@ public final class NonRedisWrites {
             listener.written(
                     view.key(),
                     command,
-                    new KeyChange(
-                            effect != KeyEffect.CREATED, effect != KeyEffect.DELETED, false, false, List.of(), true));
+                    new KeyChange(effect != KeyEffect.CREATED, effect != KeyEffect.DELETED, List.of()));
         }
         if ("hset".equals(command) && ttlMillis(view) > 0) {
             listener.written(view.key(), "hexpire", KeyChange.stored(true, 0));

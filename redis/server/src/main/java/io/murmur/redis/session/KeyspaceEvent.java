@@ -11,7 +11,7 @@ import java.util.Set;
  */
 public record KeyspaceEvent(KeyEvent kind, String name) {
 
-    private static final Set<String> REPLACING_EVENTS = Set.of("set", "copy_to", "restore", "rename_to");
+    private static final Set<String> RECREATING_EVENTS = Set.of("copy_to", "restore", "rename_to");
 
     /**
      * Returns whether the event affects elements of a collection. It is then published even if the collection
@@ -21,9 +21,14 @@ public record KeyspaceEvent(KeyEvent kind, String name) {
         return kind != KeyEvent.GENERIC && kind != KeyEvent.STRING && !name.endsWith("store");
     }
 
-    /** Returns whether the event replaces the whole value. */
+    /** Returns whether Redis deletes an existing key and adds it again, so that it counts as new. */
+    public boolean recreatesKey() {
+        return RECREATING_EVENTS.contains(name);
+    }
+
+    /** Returns whether the event replaces the whole value of a key that stays in place. */
     public boolean replacesValue() {
-        return name.endsWith("store") || REPLACING_EVENTS.contains(name);
+        return (name.endsWith("store") && !recreatesKey()) || name.equals("set");
     }
 
     /** Returns the event name for a change to a hash field or set member. */

@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.collection.StringValue;
+import io.murmur.model.Key;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.Bits.Operation;
@@ -189,7 +190,7 @@ public final class BitCommands implements CommandGroup {
             }
             sources.forEach(StringValue::prefetch);
             // Reading the target shows whether it has tags, in which case the result stays flat.
-            staged.get(call, target, ignored -> {});
+            staged.currentCell(new Key(call.cache().name(), target));
             StringValue result = StringValue.of(null, staged.pages(call, target));
             if (longest > 0) {
                 StringUpdates.checkLength(result, 0, longest, maxLength);

@@ -70,16 +70,19 @@ public final class FieldExpiryCommands implements CommandGroup {
             if (!options.areMetBy(hash, names)) {
                 return Reply.ZERO;
             }
-            if (options.hasExpired()) {
-                names.forEach(hash::remove);
-                return Reply.ONE;
-            }
+
+            boolean hasExpired = options.hasExpired();
+            boolean setsExpiry = !hasExpired && options.expiresAtMillis(null) != Cell.NEVER;
             for (int i = 0; i < names.size(); i++) {
                 long expiresAtMillis = options.expiresAtMillis(hash.expiresAtMillis(names.get(i)));
-                hash.put(names.get(i), pairs.get(2 * i + 1), Cell.NEVER);
-                if (expiresAtMillis != Cell.NEVER) {
+                // A new expiry time is a separate change, with its own keyspace event.
+                hash.put(names.get(i), pairs.get(2 * i + 1), hasExpired || setsExpiry ? Cell.NEVER : expiresAtMillis);
+                if (setsExpiry) {
                     hash.expireAt(names.get(i), expiresAtMillis);
                 }
+            }
+            if (hasExpired) {
+                names.forEach(hash::remove);
             }
             return Reply.ONE;
         });

@@ -146,7 +146,7 @@ public final class KeyCommands implements CommandGroup {
         return call.child(cache, call::reply);
     }
 
-    /** Handles MOVE. Copies the key to the other database unless it exists there, and then deletes the source. */
+    /** Handles MOVE. Deletes the source before it writes the copy, which is the order of the events in Redis. */
     private void moveToDatabase(CommandCall call) {
         byte[] key = call.request().argument(1);
         CommandCall target =
@@ -156,9 +156,11 @@ public final class KeyCommands implements CommandGroup {
                 call.reply(Reply.ZERO);
                 return;
             }
-            keyspace.update(target, key, store(source, false, () -> copyOf(source, call, target, key)), isWritten -> {
-                if (isWritten) {
-                    keyspace.update(call, key, new Deletion(), removed -> call.reply(Reply.ONE));
+            keyspace.get(target, key, existing -> {
+                if (existing == null) {
+                    keyspace.update(call, key, new Deletion(), removed -> {});
+                    UpdateFunction<Boolean> copy = store(source, true, () -> copyOf(source, call, target, key));
+                    keyspace.update(target, key, copy, isWritten -> call.reply(Reply.ONE));
                 } else {
                     call.reply(Reply.ZERO);
                 }

@@ -6,6 +6,7 @@ import static io.murmur.redis.command.data.HashCommands.words;
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.RankRange;
+import io.murmur.model.KeyEvent;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
@@ -162,6 +163,10 @@ public final class ListCommands implements CommandGroup {
             RankRange kept = RankRange.between(first, last, list.size());
             list.removeRange(kept.to(), list.size());
             list.removeRange(0, kept.from());
+            if (!list.isChanged() && list.size() > 0 && call.cache().events().contains(KeyEvent.LIST)) {
+                // Redis publishes the event even if nothing was removed, and only a write causes one here.
+                list.set(0, list.get(0));
+            }
             return Reply.OK;
         });
     }
@@ -244,8 +249,8 @@ public final class ListCommands implements CommandGroup {
             }
             ElementList target = Arrays.equals(from, to) ? source : lists.readStaged(staged, call, to);
             List<BinaryString> moved = move.apply(source, target);
-            lists.put(staged, call, from, source);
             lists.put(staged, call, to, target);
+            lists.put(staged, call, from, source);
             return toReply.apply(moved);
         });
     }

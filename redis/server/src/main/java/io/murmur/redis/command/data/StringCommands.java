@@ -18,14 +18,11 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.resp.ReplyWriter;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.CommandTable;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -239,27 +236,24 @@ public final class StringCommands implements CommandGroup {
         return new Reply.Array(replies);
     }
 
-    /** Parses key-value pairs and sorts them by key. For a duplicate key, the last value wins. */
-    private Map<byte[], byte[]> pairs(CommandRequest request) {
+    /** Returns the alternating keys and values of a request. */
+    private List<byte[]> pairs(CommandRequest request) {
         if (request.size() % 2 == 0) {
             throw CommandException.arity(request.name());
         }
-        Map<byte[], byte[]> pairs = new TreeMap<>(Arrays::compareUnsigned);
-        for (int index = 1; index < request.size(); index += 2) {
-            pairs.put(request.argument(index), value(request.argument(index + 1)));
+        for (int index = 2; index < request.size(); index += 2) {
+            check(request.argument(index).length <= maxBytes, StringUpdates.TOO_LONG);
         }
-        return pairs;
+        return request.arguments(1);
     }
 
-    private void setAll(CommandCall call, Map<byte[], byte[]> pairs, Reply reply) {
-        List<byte[]> keysAndValues = new ArrayList<>();
-        pairs.forEach((key, value) -> Collections.addAll(keysAndValues, key, value));
-        keyspace.putAll(call, keysAndValues, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(reply));
+    private void setAll(CommandCall call, List<byte[]> pairs, Reply reply) {
+        keyspace.putAll(call, pairs, ClientRequest.TTL_CACHE_DEFAULT, () -> call.reply(reply));
     }
 
     private void setAllIfAbsent(CommandCall call) {
-        Map<byte[], byte[]> pairs = pairs(call.request());
-        keyspace.count(call, List.copyOf(pairs.keySet()), existing -> {
+        List<byte[]> pairs = pairs(call.request());
+        keyspace.count(call, CommandTable.get("msetnx").keys().of(call.request()), existing -> {
             if (existing > 0) {
                 call.reply(Reply.ZERO);
             } else {

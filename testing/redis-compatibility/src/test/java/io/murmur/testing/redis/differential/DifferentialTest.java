@@ -21,16 +21,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Sends the same random commands to Murmur, Redis and Valkey, and fails where Murmur differs from both in a reply or in
- * the resulting data. Keys on which the servers disagree are deleted, so one run reports all kinds of difference.
+ * Sends the same random commands to Murmur, Redis and Valkey, and fails where Murmur differs from both in a reply, in
+ * the resulting data or in the keyspace notifications. Keys on which the servers disagree are deleted, so one run
+ * reports all kinds of difference.
  */
 @Tag("redis")
 @Timeout(1800)
@@ -47,6 +51,10 @@ class DifferentialTest {
     private static final Set<String> EXCLUDED_LUA =
             Set.of("gcinfo", "os.clock", "error", "coroutine.yield", "table.setn");
 
+    /** The commands whose events differ on purpose, as the README explains. */
+    private static final Pattern OTHER_EVENTS =
+            Pattern.compile("(?s)BITFIELD .* FAIL .*|(MSETEX|HSETEX \\S+ [NX]X) .*XAT 1\\b.*");
+
     private final Map<String, String> lastState = new HashMap<>();
     private final Set<String> succeeded = new TreeSet<>();
     private final Map<String, String> shortestExampleByKind = new TreeMap<>();
@@ -54,9 +62,16 @@ class DifferentialTest {
 
     @Test
     void matchesRedisOrValkey(@TempDir Path folder) throws IOException {
-        assertThat(compare(folder, SEED, Integer.getInteger("steps", 20_000), "commands"))
+        assertThat(compare(folder, SEED, Integer.getInteger("steps", 20_000), "", "commands"))
                 .as("commands that never succeeded")
                 .isEmpty();
+    }
+
+    /** Plain writes take another path if an event depends on the previous value. */
+    @ParameterizedTest
+    @ValueSource(strings = {"KAm", "KAnocS"})
+    void keyspaceEventsMatch(String events, @TempDir Path folder) throws IOException {
+        compare(folder, SEED, Integer.getInteger("steps", 5000), events, "commands");
     }
 
     @Test
@@ -64,7 +79,7 @@ class DifferentialTest {
     @Tag("scale")
     void matchesWithNewSeeds(@TempDir Path folder) {
         Seeds.runFor(Duration.ofSeconds(10), seed -> {
-            compare(Files.createTempDirectory(folder, "small"), seed, 20_000, "commands");
+            compare(Files.createTempDirectory(folder, "small"), seed, 20_000, "", "commands");
             compareWithTinyPages(Files.createTempDirectory(folder, "large"), seed, 10_000);
         });
     }
@@ -111,7 +126,7 @@ class DifferentialTest {
     private void compareWithTinyPages(Path folder, long seed, int steps) throws IOException {
         System.setProperty(TINY_PAGES, "true");
         try {
-            compare(folder, seed, steps, "commands", "large-collections");
+            compare(folder, seed, steps, "", "commands", "large-collections");
         } finally {
             System.clearProperty(TINY_PAGES);
         }
@@ -124,15 +139,17 @@ class DifferentialTest {
     }
 
     /** Runs the steps, and returns the comparable commands that never succeeded. */
-    private Set<String> compare(Path folder, long seed, int steps, String... grammars) throws IOException {
+    private Set<String> compare(Path folder, long seed, int steps, String events, String... grammars)
+            throws IOException {
         CommandGenerator generator = new CommandGenerator(seed, grammars);
         Normalizer normalizer = new Normalizer();
         try (OriginalRedis redisServer = start(RedisRelease.REDIS_8_8, folder);
                 OriginalRedis valkeyServer = start(RedisRelease.VALKEY_9_1, folder);
                 EmbeddedMurmur node = EmbeddedMurmur.start(Map.of("resp.enabled", "true", "shards", "3"));
-                ServerDriver murmur = new ServerDriver(node.redisPort(), normalizer);
-                ServerDriver redis = new ServerDriver(redisServer.port(), normalizer);
-                ServerDriver valkey = new ServerDriver(valkeyServer.port(), normalizer)) {
+                ServerDriver murmur = new ServerDriver(node.redisPort(), normalizer, events);
+                ServerDriver redis = new ServerDriver(redisServer.port(), normalizer, events);
+                ServerDriver valkey =
+                        new ServerDriver(valkeyServer.port(), normalizer, events.replaceAll("[ocS]", ""))) {
             List<ServerDriver> servers = List.of(murmur, redis, valkey);
             for (ServerDriver server : servers) {
                 server.call("FUNCTION", "LOAD", CommandGenerator.LIBRARY);
@@ -262,7 +279,35 @@ class DifferentialTest {
                     murmur.state(),
                     redis.state(),
                     valkey.state());
+        } else if (hasReferenceEvents(step) && !eventsMatch(murmur, redis, valkey)) {
+            report(
+                    Step.unwrap(step.commands().getLast()).getFirst() + " events",
+                    step,
+                    murmur.events(),
+                    redis.events(),
+                    valkey.events());
         }
+    }
+
+    private static boolean hasReferenceEvents(Step step) {
+        return !step.isMalformed()
+                && step.commands().stream()
+                        .map(command -> String.join(" ", Step.unwrap(command)))
+                        .noneMatch(OTHER_EVENTS.asMatchPredicate());
+    }
+
+    /** Valkey lacks the event classes o, c and S, so it is a reference only if it otherwise differs from Redis. */
+    private static boolean eventsMatch(Outcome murmur, Outcome redis, Outcome valkey) {
+        return murmur.events().equals(redis.events())
+                || (valkeyEvents(murmur).equals(valkey.events())
+                        && !valkeyEvents(redis).equals(valkey.events())
+                        && murmur.replies().equals(valkey.replies()));
+    }
+
+    private static List<String> valkeyEvents(Outcome outcome) {
+        return outcome.events().stream()
+                .filter(event -> !event.matches("(?s)__subkey.*|.* (overwritten|type_changed)"))
+                .toList();
     }
 
     /**

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Runs steps on one server, over several connections of which half use RESP3. */
 final class ServerDriver implements AutoCloseable {
@@ -16,20 +17,26 @@ final class ServerDriver implements AutoCloseable {
      *
      * @param replies one for each command; a queued command has the reply that {@code EXEC} returned for it
      * @param state the value and the expiry time of each key afterwards, or {@link #ABSENT}
+     * @param events the keyspace notifications, if they are enabled
      */
-    record Outcome(List<Resp> replies, Map<String, String> state) {
+    record Outcome(List<Resp> replies, Map<String, String> state, List<String> events) {
         static final String ABSENT = "absent";
     }
 
     private final List<Pipeline> connections = new ArrayList<>();
     private final Normalizer normalizer;
+    private final @Nullable EventSubscriber subscriber;
 
-    ServerDriver(int port, Normalizer normalizer) throws IOException {
+    /** Connects to a server, and sets its {@code notify-keyspace-events}. */
+    ServerDriver(int port, Normalizer normalizer, String events) throws IOException {
         this.normalizer = normalizer;
         for (int lane = 0; lane < CONNECTIONS; lane++) {
             connections.add(new Pipeline(port));
             connection(lane).call("HELLO", Integer.toString(protocol(lane)));
         }
+        call("CONFIG", "SET", "notify-keyspace-events", events);
+        connections.add(new Pipeline(port));
+        subscriber = events.isEmpty() ? null : new EventSubscriber(connections.getLast());
     }
 
     static int protocol(int lane) {
@@ -48,7 +55,9 @@ final class ServerDriver implements AutoCloseable {
     void send(List<Step> steps) throws IOException {
         for (Step step : steps) {
             Pipeline connection = connection(step.lane());
+            markers(step).forEach(connection::add);
             step.commands().forEach(connection::add);
+            markers(step).forEach(connection::add);
             for (String key : step.keys()) {
                 connection.add(List.of("DUMP", key));
                 connection.add(List.of("PEXPIRETIME", key));
@@ -57,6 +66,13 @@ final class ServerDriver implements AutoCloseable {
         for (Pipeline connection : connections) {
             connection.flush();
         }
+    }
+
+    /** Returns the commands that delimit a step's notifications. They have no replies. */
+    private List<List<String>> markers(Step step) {
+        return subscriber == null
+                ? List.of()
+                : List.of(List.of("CLIENT", "REPLY", "SKIP"), EventSubscriber.marker(step));
     }
 
     Outcome receive(Step step) throws IOException {
@@ -85,7 +101,7 @@ final class ServerDriver implements AutoCloseable {
             Resp expiry = normalizer.normalize(List.of("PEXPIRETIME"), connection.read());
             state.put(key, value.type() == Resp.NULL ? Outcome.ABSENT : value.text() + " expires " + expiry.text());
         }
-        return new Outcome(replies, state);
+        return new Outcome(replies, state, subscriber == null ? List.of() : subscriber.receive(step, replies));
     }
 
     /** Follows the cursor of a SCAN, which may return early whatever its COUNT. No other reply may be pending. */
