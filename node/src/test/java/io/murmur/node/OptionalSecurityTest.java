@@ -147,7 +147,10 @@ class OptionalSecurityTest {
                 RespClient sentinel = redisOverTls(node.sentinelPort())) {
             assertThat(plain.run("CLUSTER SHARDS")).contains("\"port\"").doesNotContain("tls-port");
             assertThat(secure.run("CLUSTER SHARDS")).contains("tls-port");
+            assertThat(secure.run("PING")).isEqualTo("PONG");
+            assertThat(sentinel.run("PING")).as("makes Redisson log in").contains("NOAUTH");
             assertThat(sentinel.run("HELLO 3 AUTH rita ritarita")).contains("sentinel");
+            assertThat(sentinel.run("PING")).isEqualTo("PONG");
         }
     }
 

@@ -46,7 +46,7 @@ final class CommandResolver {
         if (rejection != null) {
             throw new CommandException(rejection);
         }
-        if (server.needsLogin(session)) {
+        if (server.needsLogin(session) || isLoginProbe(request)) {
             return resolveUnauthenticated(request);
         }
         Command command = command(request);
@@ -93,6 +93,19 @@ final class CommandResolver {
             hashes[i] = Arrays.hashCode(keys.get(i));
         }
         return new ResolvedCommand(command, inner, levels, selected, cache, hashes, command.handler());
+    }
+
+    /**
+     * Returns whether a request must get {@code NOAUTH} although security is optional. Redisson sends its password to
+     * Sentinels only if one has rejected an anonymous {@code PING} at its start, so it would lose them with
+     * {@code security: on}.
+     */
+    private boolean isLoginProbe(CommandRequest request) {
+        return server.security() != null
+                && session.user() == null
+                && request.is(0, "ping")
+                && session.connection().mode().isSentinel()
+                && session.connection().usesTls();
     }
 
     private static void checkFlatArguments(CommandRequest request) {
