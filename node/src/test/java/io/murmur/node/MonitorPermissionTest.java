@@ -50,7 +50,7 @@ class MonitorPermissionTest {
             /static/common.js /static/key.js /static/picture.js /static/data.js
             /cluster /cluster/safe-to-stop /gossip /ring /ring/{key} /partitions /partitions/{p}
             /caches /caches/{cache} /caches/removals/{id} /hints /anti-entropy /anti-entropy/digests /repairs/{id}
-            /requests /requests/slow /inspect/hot-keys /inspect/space /inspect/queues /inspect/security
+            /requests /requests/slow /inspect/hot-keys /inspect/space /inspect/queues /inspect/security /inspect/damage
             /metrics /config /version /connections /log-levels
             """);
 

@@ -1,8 +1,10 @@
 package io.murmur.node;
 
 import io.murmur.cluster.message.ClockMessage;
+import io.murmur.cluster.message.NodeProgress;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.fixtures.Await;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
@@ -12,6 +14,7 @@ import io.murmur.protocol.Message;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -22,6 +25,7 @@ public final class SilentPeer implements AutoCloseable {
     private final NodeId id;
     private final ServerSocket serverSocket;
     private final Queue<RawConnection> connections = new ConcurrentLinkedQueue<>();
+    private volatile long generationOfNode;
 
     public SilentPeer(String name, NodeId id, int port) throws IOException {
         this.name = name;
@@ -36,12 +40,13 @@ public final class SilentPeer implements AutoCloseable {
         try {
             while (true) {
                 RawConnection connection = new RawConnection(serverSocket.accept());
-                if (connection.receive() instanceof Handshake.Hello hello && hello.node() == null) {
+                if (!(connection.receive() instanceof Handshake.Hello hello) || hello.node() == null) {
                     // Reject clients, so that they use a real node.
                     connection.send(new Handshake.Rejected("this test peer accepts no clients"));
                     connection.close();
                     continue;
                 }
+                generationOfNode = Objects.requireNonNull(hello.claim()).generation();
                 connections.add(connection);
                 connection.send(new Handshake.Welcome(ClusterVersion.SUPPORTED.newest(), "murmur", id, name, 0, null));
             }
@@ -50,9 +55,13 @@ public final class SilentPeer implements AutoCloseable {
         }
     }
 
-    /** Waits until every shard of the other node of the cluster is connected to this peer, and confirms its clock. */
+    /** Waits until every shard of the other node is connected to this peer, and confirms its progress and clock. */
     public void awaitReachedBy(Node node) {
         Await.until("all shards reach " + name, () -> {
+            node.engine()
+                    .receive(
+                            id,
+                            new ProgressMessage(generationOfNode, new ProgressMessage.Answer(0, NodeProgress.NONE)));
             node.engine()
                     .receive(id, new ClockMessage.Reading(System.nanoTime(), System.currentTimeMillis(), 0, 0, true));
             return Http.get(node, "/health/cluster").statusCode() == 200;

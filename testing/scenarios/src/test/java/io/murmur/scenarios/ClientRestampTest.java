@@ -88,7 +88,7 @@ class ClientRestampTest {
         cluster.put(KEY, "earlier", 300).complete(A);
         cluster.put(keyIn(1), "earlier", 300).complete(A);
 
-        Cluster.Write clear = cluster.clear();
+        Cluster.Write clear = cluster.clear(0);
         clear.attempt(B);
         cluster.put(keyIn(2), "concurrent", 1).complete(A);
         clear.complete(B);
@@ -106,7 +106,7 @@ class ClientRestampTest {
                 .toList());
         cluster.run(20);
 
-        assertThat(cluster.clear().complete(B)).isBetween(2, 8);
+        assertThat(cluster.clear(-10).complete(B)).isBetween(2, 8);
     }
 
     @Test
@@ -171,9 +171,9 @@ class ClientRestampTest {
                     origin);
         }
 
-        Write clear() {
+        Write clear(long aheadMillis) {
             return new Write(
-                    0,
+                    aheadMillis,
                     origin -> new ClientRequest.Clear(++lastId, RING.epoch(), nodes.deadline(TIMEOUT), CACHE, origin));
         }
 
