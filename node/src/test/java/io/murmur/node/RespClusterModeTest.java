@@ -59,6 +59,7 @@ class RespClusterModeTest {
             return maps.stream().distinct().count() == 1
                     && matches("\", (\\d+), ", maps.getFirst()).stream()
                             .map(Integer::valueOf)
+                            .distinct()
                             .sorted()
                             .toList()
                             .equals(cluster.nodes().stream()

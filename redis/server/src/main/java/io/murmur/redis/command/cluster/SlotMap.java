@@ -2,7 +2,6 @@ package io.murmur.redis.command.cluster;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
-import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
@@ -46,8 +45,7 @@ public final class SlotMap {
         for (int partition = 0; partition < ring.partitions(); partition++) {
             owners.add(known.computeIfAbsent(ring.owners(partition, replicas), ids -> Owners.of(topology, ids)));
         }
-        List<RedisTopology.@Nullable NodeEndpoint> masters =
-                SlotMasters.choose(owners.stream().map(Owners::near).toList());
+        List<RedisTopology.@Nullable NodeEndpoint> masters = masters(owners);
         for (int partition = 0; partition < ring.partitions(); partition++) {
             List<RedisTopology.NodeEndpoint> shown = owners.get(partition).startingWith(masters.get(partition));
             int first = ring.firstSlot(partition);
@@ -63,43 +61,60 @@ public final class SlotMap {
     }
 
     /**
-     * The owners of a partition that clients can connect to. Both lists are sorted by node ID.
+     * Returns the master of each partition. Only the partitions of a node that is down change their master: Redisson
+     * can drop a live master that loses some slots and gains others.
+     */
+    private static List<RedisTopology.@Nullable NodeEndpoint> masters(List<Owners> owners) {
+        List<RedisTopology.@Nullable NodeEndpoint> masters =
+                SlotMasters.choose(owners.stream().map(Owners::usual).toList());
+        List<List<RedisTopology.NodeEndpoint>> candidates = new ArrayList<>();
+        for (int partition = 0; partition < owners.size(); partition++) {
+            List<RedisTopology.NodeEndpoint> near = owners.get(partition).near();
+            RedisTopology.NodeEndpoint usual = masters.get(partition);
+            candidates.add(usual != null && near.contains(usual) ? List.of(usual) : near);
+        }
+        return SlotMasters.choose(candidates);
+    }
+
+    /**
+     * The owners of a partition that clients can connect to. All lists are sorted by node ID.
      *
+     * @param usual the owners in the local region, including those that are down
      * @param near the owners in the local region, or all owners if none is local
      */
-    private record Owners(List<RedisTopology.NodeEndpoint> near, List<RedisTopology.NodeEndpoint> far) {
+    private record Owners(
+            List<RedisTopology.NodeEndpoint> usual,
+            List<RedisTopology.NodeEndpoint> near,
+            List<RedisTopology.NodeEndpoint> far) {
 
         /**
          * Selects the live owners, or all owners if none is alive: clients retry a dead node, but give up on an
          * unassigned slot.
          */
         static Owners of(RedisTopology topology, List<NodeId> ids) {
-            RedisTopology.NodeEndpoint self = topology.endpoints().get(topology.self());
-            String region = self == null ? "" : self.member().region();
-            List<RedisTopology.NodeEndpoint> reachable = ids.stream()
+            List<RedisTopology.NodeEndpoint> all = ids.stream()
                     .filter(topology.endpoints()::containsKey)
                     .map(topology.endpoints()::get)
-                    .filter(endpoint -> endpoint.respPort() != 0)
                     .sorted(Comparator.comparing(endpoint -> endpoint.member().id()))
                     .toList();
+            List<RedisTopology.NodeEndpoint> usual =
+                    all.stream().filter(topology::isInLocalRegion).toList();
+            List<RedisTopology.NodeEndpoint> reachable =
+                    all.stream().filter(endpoint -> endpoint.respPort() != 0).toList();
             List<RedisTopology.NodeEndpoint> alive = reachable.stream()
                     .filter(RedisTopology.NodeEndpoint::isServing)
                     .toList();
             List<RedisTopology.NodeEndpoint> shown = alive.isEmpty() ? reachable : alive;
-            List<RedisTopology.NodeEndpoint> near = shown.stream()
-                    .filter(endpoint -> isIn(region, endpoint.member()))
-                    .toList();
+            List<RedisTopology.NodeEndpoint> near =
+                    shown.stream().filter(usual::contains).toList();
             return near.isEmpty()
-                    ? new Owners(shown, List.of())
+                    ? new Owners(usual, shown, List.of())
                     : new Owners(
+                            usual,
                             near,
                             shown.stream()
-                                    .filter(endpoint -> !isIn(region, endpoint.member()))
+                                    .filter(endpoint -> !usual.contains(endpoint))
                                     .toList());
-        }
-
-        private static boolean isIn(String region, Member member) {
-            return member.region().equals(region);
         }
 
         /** Rotates the nearby owners so that the master is first. */

@@ -9,6 +9,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
 import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ public class SlotMapTest {
         "1, 0, 1",
         "2, 0, 2",
         "3, 0, 3",
-        "3, 1, 2",
+        "3, 1, 4",
         "3, 2, 1",
         "5, 0, 300",
         "10, 0, 700",
@@ -94,6 +95,19 @@ public class SlotMapTest {
                         node.member(), 6379, true, node.member().name().equals("n0") ? 200 : 100));
 
         assertThat(SlotMap.redirectAddresses(topology, 3).stream().distinct()).containsExactly("10.1.0.1:6379");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3", "5"})
+    void liveMasterKeepsItsSlotsWhileAnotherIsDown(int nodes) {
+        assertThat(localSlots(topology(nodes, 0)).stream().allMatch(localSlots(topology(nodes, 1))::get))
+                .isTrue();
+    }
+
+    private static BitSet localSlots(RedisTopology topology) {
+        MasterSlots slots = new MasterSlots(topology.self());
+        slots.update(topology);
+        return slots.get(3).localSlots();
     }
 
     @Test
