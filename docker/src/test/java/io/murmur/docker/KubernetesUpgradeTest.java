@@ -35,6 +35,9 @@ class KubernetesUpgradeTest {
     private static final String VALUES =
             "resources.limits.cpu=500m,security.tlsSecret=tls,security.usersSecret=users,image.tag=";
 
+    /** Keeps the Redis clients' seed valid. The Service of release 0.2.0 does not forward the cluster-mode port. */
+    private static final String COMBINED_PORT = " --set 'config.resp\\.combined-port=true'";
+
     @TempDir
     private Path folder;
 
@@ -59,12 +62,12 @@ class KubernetesUpgradeTest {
         List<LoadPod> loads = List.of(
                 oldJava,
                 newJava,
-                new LoadPod("jedis", IMAGE, "jedis", "jedis"),
-                new LoadPod("lettuce", IMAGE, "lettuce", "lettuce"));
+                new LoadPod("jedis", IMAGE, "jedis", "jedis:6379"),
+                new LoadPod("lettuce", IMAGE, "lettuce", "lettuce:6379"));
 
         refusesUpgradesThatCouldLockOutClients();
         helm("upgrade murmur chart --set-json 'networkPolicy.clients=[{\"podSelector\": {}}]' --set " + VALUES
-                + IMAGE_TAG);
+                + IMAGE_TAG + COMBINED_PORT);
         assertThat(run(MURMUR + "upgrade finalize"))
                 .contains("cluster version " + ClusterVersion.SUPPORTED.newest() + " is finalized");
 

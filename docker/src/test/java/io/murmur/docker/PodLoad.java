@@ -57,7 +57,7 @@ final class PodLoad {
         void assertNothingLost();
     }
 
-    /** Runs the load. The arguments are a key prefix, and the names of the clients. */
+    /** Runs the load. The arguments are a key prefix, and the clients as {@link LoadPod} describes them. */
     public static void main(String[] args) throws IOException {
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
@@ -67,12 +67,15 @@ final class PodLoad {
             System.exit(1);
         });
         List<Load> loads = new ArrayList<>();
-        for (String client : List.of(args).subList(1, args.length)) {
+        for (String argument : List.of(args).subList(1, args.length)) {
+            String[] parts = argument.split(":", 2);
+            String client = parts[0];
+            int port = parts.length == 1 ? 16379 : Integer.parseInt(parts[1]);
             String name = args[0] + "-" + client;
             loads.add(
                     switch (client) {
-                        case "jedis" -> jedis(name);
-                        case "lettuce" -> lettuce(name);
+                        case "jedis" -> jedis(name, port);
+                        case "lettuce" -> lettuce(name, port);
                         default -> new VerifyingLoad(name, javaClient(), 20);
                     });
         }
@@ -110,14 +113,14 @@ final class PodLoad {
     }
 
     @SuppressWarnings("deprecation") // The replacement of sslSocketFactory cannot read PEM files.
-    private static RedisLoad jedis(String name) throws IOException {
+    private static RedisLoad jedis(String name, int port) throws IOException {
         DefaultJedisClientConfig.Builder config = DefaultJedisClientConfig.builder();
         if (Files.exists(CA)) {
             config.ssl(true).sslSocketFactory(Tls.context(Pem.certificates(CA)).getSocketFactory());
             config.user(login("username")).password(login("password"));
         }
         RedisClusterClient client = RedisClusterClient.builder()
-                .nodes(Set.of(new HostAndPort("murmur", 16379)))
+                .nodes(Set.of(new HostAndPort("murmur", port)))
                 .clientConfig(config.build())
                 .maxAttempts(15)
                 .maxTotalRetriesDuration(Duration.ofSeconds(30))
@@ -125,8 +128,8 @@ final class PodLoad {
         return new RedisLoad(name, client::set, client::get);
     }
 
-    private static RedisLoad lettuce(String name) throws IOException {
-        RedisURI.Builder uri = RedisURI.builder().withHost("murmur").withPort(16379);
+    private static RedisLoad lettuce(String name, int port) throws IOException {
+        RedisURI.Builder uri = RedisURI.builder().withHost("murmur").withPort(port);
         ClusterClientOptions.Builder options = ClusterClientOptions.builder()
                 .timeoutOptions(TimeoutOptions.enabled(Duration.ofSeconds(3)))
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
