@@ -66,7 +66,9 @@ class OptionalSecurityTest {
     private static void start(String name, String mode) throws IOException {
         cluster.start(
                 name,
-                Stream.concat(Stream.of("security", mode), Stream.of(files.certificate(name)))
+                Stream.concat(
+                                Stream.of("security", mode, "resp.combined-port", "true"),
+                                Stream.of(files.certificate(name)))
                         .toArray(String[]::new));
     }
 
@@ -144,10 +146,12 @@ class OptionalSecurityTest {
         Node node = cluster.node("a");
         try (RespClient plain = new RespClient(node.clusterModePort());
                 RespClient secure = redisOverTls(node.clusterModePort());
+                RespClient combined = redisOverTls();
                 RespClient sentinel = redisOverTls(node.sentinelPort())) {
             assertThat(plain.run("CLUSTER SHARDS")).contains("\"port\"").doesNotContain("tls-port");
             assertThat(secure.run("CLUSTER SHARDS")).contains("tls-port");
             assertThat(secure.run("PING")).isEqualTo("PONG");
+            assertThat(combined.run("PING")).isEqualTo("PONG");
             assertThat(sentinel.run("PING")).as("makes Redisson log in").contains("NOAUTH");
             assertThat(sentinel.run("HELLO 3 AUTH rita ritarita")).contains("sentinel");
             assertThat(sentinel.run("PING")).isEqualTo("PONG");

@@ -15,6 +15,7 @@ import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.ResolvedCommand;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.SecretHash;
 import io.murmur.security.User;
 import java.util.Arrays;
@@ -104,7 +105,7 @@ final class CommandResolver {
         return server.security() != null
                 && session.user() == null
                 && request.is(0, "ping")
-                && session.connection().mode().isSentinel()
+                && session.connection().mode() == ServerMode.SENTINEL
                 && session.connection().usesTls();
     }
 
