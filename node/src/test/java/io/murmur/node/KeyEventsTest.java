@@ -159,6 +159,9 @@ class KeyEventsTest {
             hpersist {t}h fields 1 a              | hpersist {t}h
             hgetex {t}h ex 9 fields 1 a           | hexpire {t}h
             hexpireat {t}h 1 fields 1 a           | hdel {t}h, del {t}h
+            hsetex p nx pxat 1 fields 1 a 1       | new p, hset p, hexpire p, hexpired p, del p
+            bitfield p overflow fail set u1 0 5   | new p
+            msetex 1 p 1 pxat 1                   | overwritten p, set p, expire p, expired p
             himport prepare u a b                 |
             himport set {t}h u 1 2                | new {t}h, hset {t}h
             set {t}h 1                            | overwritten {t}h, type_changed {t}h, set {t}h

@@ -111,6 +111,14 @@ public abstract class ExpiringElements<P> extends NamedElements {
         onChanged(millis == Cell.NEVER ? FieldChange.Kind.PERSISTED : FieldChange.Kind.EXPIRY_SET, name);
     }
 
+    /** Removes an element, if it exists, as if it had been given an expiry time that has passed. */
+    public final void expireNow(BinaryString name) {
+        if (layout.remove(name)) {
+            onChanged(FieldChange.Kind.EXPIRY_SET, name);
+            onChanged(FieldChange.Kind.EXPIRED, name);
+        }
+    }
+
     @Override
     public final boolean remove(BinaryString name) {
         boolean existed = layout.remove(name);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param fieldChanges the changes to hash fields or set members, if known
  * @param isPreviousKnown whether the previous value is known; if not, the key is assumed to have existed
  * @param streamEvents the changes that a stream command made
+ * @param hasUsualEvent false if only the creation of the key and the {@code streamEvents} are published
  */
 public record KeyChange(
         boolean existed,
@@ -27,15 +28,20 @@ public record KeyChange(
         boolean hasTypeChanged,
         List<FieldChange> fieldChanges,
         boolean isPreviousKnown,
-        List<StreamEvent> streamEvents) {
+        List<StreamEvent> streamEvents,
+        boolean hasUsualEvent) {
 
     /** A change of a key's expiry time. */
     public enum Ttl {
         UNCHANGED,
         SET,
+        /** Set to a time in the past, so that the written value expired at once. */
+        ELAPSED,
         REMOVED;
 
-        private static Ttl between(long beforeMillis, long afterMillis) {
+        /** Returns the change from a key's previous expiry time to one in the future. */
+        public static Ttl between(Cell.@Nullable Live before, long afterMillis) {
+            long beforeMillis = before == null ? Cell.NEVER : before.expiresAtMillis();
             return beforeMillis == afterMillis ? UNCHANGED : afterMillis == Cell.NEVER ? REMOVED : SET;
         }
 
@@ -46,7 +52,7 @@ public record KeyChange(
     }
 
     KeyChange(boolean existed, boolean exists, List<FieldChange> fieldChanges) {
-        this(existed, exists, Ttl.UNCHANGED, false, fieldChanges, true, List.of());
+        this(existed, exists, Ttl.UNCHANGED, false, fieldChanges, true, List.of(), true);
     }
 
     /** The deletion of an existing key. */
@@ -64,11 +70,20 @@ public record KeyChange(
             case Update.Remove<?> ignored -> new KeyChange(before != null, false, fieldChanges);
             case Update.Put<?> put
             when put.result() instanceof ReplyWithStreamEvents reply ->
-                new KeyChange(before != null, true, Ttl.UNCHANGED, false, List.of(), true, reply.events());
-            case Update.Put<?> put -> {
-                long previousMillis = before == null ? Cell.NEVER : before.expiresAtMillis();
-                yield written(before, put.value(), Ttl.between(previousMillis, put.expiresAtMillis()), fieldChanges);
-            }
+                new KeyChange(
+                        before != null,
+                        true,
+                        Ttl.UNCHANGED,
+                        false,
+                        List.of(),
+                        true,
+                        reply.events(),
+                        reply.events().isEmpty());
+            case Update.Put<?> put
+            when put.result() instanceof ReplyWithOptionalEvent reply ->
+                new KeyChange(before != null, true, Ttl.UNCHANGED, false, List.of(), true, List.of(), reply.hasEvent());
+            case Update.Put<?> put ->
+                written(before, put.value(), Ttl.between(before, put.expiresAtMillis()), fieldChanges);
         };
     }
 
@@ -81,7 +96,7 @@ public record KeyChange(
     public static KeyChange written(
             Cell.@Nullable Live before, TypedValue value, Ttl ttl, List<FieldChange> fieldChanges) {
         boolean hasTypeChanged = before != null && !ValueType.name(before).equals(ValueType.name(value));
-        return new KeyChange(before != null, true, ttl, hasTypeChanged, fieldChanges, true, List.of());
+        return new KeyChange(before != null, true, ttl, hasTypeChanged, fieldChanges, true, List.of(), true);
     }
 
     /**
@@ -90,12 +105,12 @@ public record KeyChange(
      * @param timeToLiveMillis the TTL, or 0 or less if the write does not specify one
      */
     public static KeyChange overwritten(long timeToLiveMillis) {
-        return new KeyChange(true, true, Ttl.of(timeToLiveMillis), false, List.of(), false, List.of());
+        return new KeyChange(true, true, Ttl.of(timeToLiveMillis), false, List.of(), false, List.of(), true);
     }
 
     /** Describes a write for which only the key's previous existence is known. */
     static KeyChange stored(boolean existed, long timeToLiveMillis) {
-        return new KeyChange(existed, true, Ttl.of(timeToLiveMillis), false, List.of(), true, List.of());
+        return new KeyChange(existed, true, Ttl.of(timeToLiveMillis), false, List.of(), true, List.of(), true);
     }
 
     /** Returns whether the command created the key, even if it then removed all elements again. */

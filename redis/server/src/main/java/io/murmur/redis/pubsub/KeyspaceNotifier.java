@@ -72,8 +72,8 @@ public final class KeyspaceNotifier {
         boolean isFirst = Arrays.equals(request.argument(1), key);
         KeyspaceEvent event = event(request, isFirst, change);
         Notification notification = notification(call, key);
-        if (!change.streamEvents().isEmpty()) {
-            notification.publishStreamEvents(change);
+        if (!change.hasUsualEvent()) {
+            notification.publishCreationAndStreamEvents(change);
         } else if (event != null && !event.name().equals("rename_from")) {
             notification.publishCreation(event, change);
             KeyspaceEvent other = Objects.requireNonNull(event(request, !isFirst, change));
@@ -279,6 +279,9 @@ public final class KeyspaceNotifier {
             if (change.exists() && ttl != Ttl.UNCHANGED) {
                 publish(KeyEvent.GENERIC, ttl == Ttl.SET ? "expire" : "persist");
             }
+            if (change.ttl() == Ttl.ELAPSED) {
+                publish(KeyEvent.EXPIRED, "expired");
+            }
             if ((change.existed() || change.isCreation()) && !change.exists() && !isMoved) {
                 publish(KeyEvent.GENERIC, "del");
             }
@@ -293,7 +296,7 @@ public final class KeyspaceNotifier {
             }
         }
 
-        void publishStreamEvents(KeyChange change) {
+        void publishCreationAndStreamEvents(KeyChange change) {
             if (!change.existed()) {
                 publish(KeyEvent.NEW, "new");
             }

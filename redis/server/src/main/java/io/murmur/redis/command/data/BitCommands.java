@@ -8,6 +8,7 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.data.Bits.Operation;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.pubsub.ReplyWithOptionalEvent;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
@@ -229,7 +230,15 @@ public final class BitCommands implements CommandGroup {
         if (BitField.isReadOnly(operations)) {
             strings.read(call, string -> BitField.execute(operations, string, maxLength));
         } else {
-            strings.update(call, string -> BitField.execute(operations, string, maxLength));
+            strings.update(
+                    call,
+                    call.request().argument(1),
+                    string -> {
+                        Reply.Array results = BitField.execute(operations, string, maxLength);
+                        // If all writes overflow, Redis extends the string without an event.
+                        return new ReplyWithOptionalEvent(results, BitField.hasWritten(operations, results));
+                    },
+                    done -> call.reply(done.reply()));
         }
     }
 

@@ -10,6 +10,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,12 +117,19 @@ record BitField(long offset, int bits, boolean signed) {
         return operations.stream().allMatch(operation -> operation instanceof Operation.Get);
     }
 
+    /** Returns whether a SET or an INCRBY has succeeded. */
+    static boolean hasWritten(List<Operation> operations, Reply.Array results) {
+        return IntStream.range(0, operations.size())
+                .anyMatch(i -> !(operations.get(i) instanceof Operation.Get)
+                        && !results.items().get(i).equals(Reply.NIL));
+    }
+
     /**
      * Applies the operations in order and returns their results, after extending the string to all written fields.
      *
      * @param maxBytes the maximum length of a string
      */
-    static Reply execute(List<Operation> operations, StringValue string, int maxBytes) {
+    static Reply.Array execute(List<Operation> operations, StringValue string, int maxBytes) {
         if (operations.size() > 1) {
             string.prefetch(operations.stream()
                     .mapToInt(each -> each.field().firstByte())

@@ -103,6 +103,11 @@ final class ElementOptions {
         return hasExpiryOption;
     }
 
+    /** Returns whether the request has an NX or XX option. */
+    boolean hasKeyCondition() {
+        return keyCondition != null;
+    }
+
     /** Returns the arguments of the FIELDS or MEMBERS clause. */
     List<byte[]> elements() {
         return elements;

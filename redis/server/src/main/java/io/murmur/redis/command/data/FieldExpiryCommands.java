@@ -82,7 +82,8 @@ public final class FieldExpiryCommands implements CommandGroup {
                 }
             }
             if (hasExpired) {
-                names.forEach(hash::remove);
+                // Only Valkey has NX and XX, and it reports an expiry where Redis reports a deletion.
+                names.forEach(options.hasKeyCondition() ? hash::expireNow : hash::remove);
             }
             return Reply.ONE;
         });

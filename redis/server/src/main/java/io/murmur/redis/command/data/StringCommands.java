@@ -439,10 +439,7 @@ public final class StringCommands implements CommandGroup {
             for (int i = 0; i < keys.size(); i++) {
                 byte[] value = request.argument(2 * i + 3);
                 staged.update(
-                        call,
-                        keys.get(i),
-                        StringUpdates.set(targets.get(i), value, lifetime, Condition.ALWAYS, Reply.OK, Reply.OK),
-                        done -> {});
+                        call, keys.get(i), StringUpdates.setThenExpire(targets.get(i), value, lifetime), done -> {});
             }
             return Reply.ONE;
         });

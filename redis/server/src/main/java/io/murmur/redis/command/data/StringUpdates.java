@@ -7,10 +7,12 @@ import io.murmur.model.Cell;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.redis.keyspace.Keyspace;
+import io.murmur.redis.pubsub.KeyChange;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Pure functions that implement the effect of the string commands on a value. */
@@ -81,6 +83,16 @@ final class StringUpdates {
         return (current, now) -> condition.isMetBy(current, key)
                 ? put(key.encode(value), lifetime.expiresAtMillis(current, now), now, successReply)
                 : new Update.Keep<>(failureReply);
+    }
+
+    /** Returns a function for MSETEX, whose events report a time in the past as a write followed by an expiry. */
+    static UpdateFunction<KeyChange> setThenExpire(StringKey key, byte[] value, Expiry lifetime) {
+        return (current, now) -> {
+            TypedValue string = key.encode(value);
+            long expiresAt = lifetime.expiresAtMillis(current, now);
+            KeyChange.Ttl ttl = expiresAt <= now ? KeyChange.Ttl.ELAPSED : KeyChange.Ttl.between(current, expiresAt);
+            return put(string, expiresAt, now, KeyChange.written(current, string, ttl, List.of()));
+        };
     }
 
     /** Returns a function like {@link #set} that replies with the previous value. */

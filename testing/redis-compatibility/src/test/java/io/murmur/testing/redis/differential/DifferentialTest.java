@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -50,10 +49,6 @@ class DifferentialTest {
     /** These functions measure the server, or always fail when {@code pcall} calls them directly. */
     private static final Set<String> EXCLUDED_LUA =
             Set.of("gcinfo", "os.clock", "error", "coroutine.yield", "table.setn");
-
-    /** The commands whose events differ on purpose, as the README explains. */
-    private static final Pattern OTHER_EVENTS =
-            Pattern.compile("(?s)BITFIELD .* FAIL .*|(MSETEX|HSETEX \\S+ [NX]X) .*XAT 1\\b.*");
 
     private final Map<String, String> lastState = new HashMap<>();
     private final Set<String> succeeded = new TreeSet<>();
@@ -279,7 +274,7 @@ class DifferentialTest {
                     murmur.state(),
                     redis.state(),
                     valkey.state());
-        } else if (hasReferenceEvents(step) && !eventsMatch(murmur, redis, valkey)) {
+        } else if (!step.isMalformed() && !eventsMatch(murmur, redis, valkey)) {
             report(
                     Step.unwrap(step.commands().getLast()).getFirst() + " events",
                     step,
@@ -287,13 +282,6 @@ class DifferentialTest {
                     redis.events(),
                     valkey.events());
         }
-    }
-
-    private static boolean hasReferenceEvents(Step step) {
-        return !step.isMalformed()
-                && step.commands().stream()
-                        .map(command -> String.join(" ", Step.unwrap(command)))
-                        .noneMatch(OTHER_EVENTS.asMatchPredicate());
     }
 
     /** Valkey lacks the event classes o, c and S, so it is a reference only if it otherwise differs from Redis. */

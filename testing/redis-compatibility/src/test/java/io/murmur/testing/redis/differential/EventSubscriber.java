@@ -32,8 +32,10 @@ final class EventSubscriber {
     List<String> receive(Step step, List<Resp> replies) throws IOException {
         readUntilMarker(step.lane());
         List<String> events = readUntilMarker(step.lane());
-        if (step.commands().size() > 1 && !step.commands().getFirst().contains("MULTI")) {
-            // Murmur runs pipelined commands on different keys concurrently.
+        boolean isPipeline =
+                step.commands().size() > 1 && !step.commands().getFirst().contains("MULTI");
+        if (isPipeline || events.stream().anyMatch(event -> event.endsWith(" expired"))) {
+            // Murmur runs pipelined commands on different keys concurrently. Redis expires keys in any order.
             events.sort(Comparator.comparing(event -> event.substring(0, event.indexOf(' '))));
         }
         // Redis looks up some keys twice, and stops at the first error.

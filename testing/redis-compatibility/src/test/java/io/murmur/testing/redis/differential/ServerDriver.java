@@ -23,6 +23,8 @@ final class ServerDriver implements AutoCloseable {
         static final String ABSENT = "absent";
     }
 
+    private static final List<String> SKIP_REPLY = List.of("CLIENT", "REPLY", "SKIP");
+
     private final List<Pipeline> connections = new ArrayList<>();
     private final Normalizer normalizer;
     private final @Nullable EventSubscriber subscriber;
@@ -57,6 +59,9 @@ final class ServerDriver implements AutoCloseable {
             Pipeline connection = connection(step.lane());
             markers(step).forEach(connection::add);
             step.commands().forEach(connection::add);
+            if (subscriber != null) {
+                step.keys().forEach(key -> expireIfDue(connection, key));
+            }
             markers(step).forEach(connection::add);
             for (String key : step.keys()) {
                 connection.add(List.of("DUMP", key));
@@ -68,11 +73,15 @@ final class ServerDriver implements AutoCloseable {
         }
     }
 
+    /** Makes Redis notice an expired key now, with a write that changes nothing and causes no {@code keymiss}. */
+    private static void expireIfDue(Pipeline connection, String key) {
+        connection.add(SKIP_REPLY);
+        connection.add(List.of("SETRANGE", key, "0", ""));
+    }
+
     /** Returns the commands that delimit a step's notifications. They have no replies. */
     private List<List<String>> markers(Step step) {
-        return subscriber == null
-                ? List.of()
-                : List.of(List.of("CLIENT", "REPLY", "SKIP"), EventSubscriber.marker(step));
+        return subscriber == null ? List.of() : List.of(SKIP_REPLY, EventSubscriber.marker(step));
     }
 
     Outcome receive(Step step) throws IOException {
