@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.murmur.migration.progress.ByteSizes;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -30,14 +31,20 @@ final class DeletionPreview {
             throws IOException, InterruptedException {
         try {
             List<String> losses = new ArrayList<>();
-            for (JsonNode cache : node.get("/inspect/space").path("caches")) {
+            JsonNode space = node.get("/inspect/space");
+            // A large cluster answers with its previous scan, however old that is.
+            long ageMinutes =
+                    Duration.ofMillis(space.path("ageMillis").asLong()).toMinutes();
+            String age = ageMinutes == 0 ? "" : ", as counted " + ageMinutes + " min ago";
+            for (JsonNode cache : space.path("caches")) {
                 if (isSelected.test(cache.path("cache").asText())) {
-                    losses.add("%s %d keys (%s) of cache '%s'"
+                    losses.add("%s %d keys (%s) of cache '%s'%s"
                             .formatted(
                                     cache.path("coverage").asDouble() < 1 ? "at least" : "about",
                                     cache.path("keys").asLong(),
                                     ByteSizes.format(cache.path("bytes").asLong()),
-                                    cache.path("cache").asText()));
+                                    cache.path("cache").asText(),
+                                    age));
                 }
             }
             return losses;
