@@ -49,6 +49,9 @@ final class DefaultTransactionContext implements TransactionContext {
     /** Far fewer than the requests that a node admits, so that a large transaction does not overload it. */
     private static final int MAX_CONCURRENT_READS = 2048;
 
+    /** Under locks, each key needs a request, which leaves less of the client's in-flight limit to other threads. */
+    private static final int MAX_CONCURRENT_LOCKED_READS = 256;
+
     private final Router router;
     private final TransactionRequests requests;
     private final TransactionLog log;
@@ -80,8 +83,9 @@ final class DefaultTransactionContext implements TransactionContext {
     public <K, V> Map<K, V> getAll(Cache<K, V> cache, Collection<? extends K> keys) {
         Stream<Key> encoded = Objects.requireNonNull(keys, "keys").stream().map(key -> keyOf(cache, key));
         List<Key> unused = encoded.distinct().filter(log::isUnused).toList();
-        for (int from = 0; from < unused.size(); from += MAX_CONCURRENT_READS) {
-            prefetch(internal(cache), unused.subList(from, Math.min(unused.size(), from + MAX_CONCURRENT_READS)));
+        int step = requests.mayHoldLocks() ? MAX_CONCURRENT_LOCKED_READS : MAX_CONCURRENT_READS;
+        for (int from = 0; from < unused.size(); from += step) {
+            prefetch(internal(cache), unused.subList(from, Math.min(unused.size(), from + step)));
         }
         Map<K, V> found = new LinkedHashMap<>();
         keys.forEach(key -> get(cache, key).ifPresent(value -> found.put(key, value)));
