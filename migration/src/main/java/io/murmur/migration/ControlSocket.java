@@ -36,6 +36,9 @@ final class ControlSocket implements AutoCloseable {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
+    /** A successful cut-over still sets the size limit, for which it may wait for frozen nodes. */
+    private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(2);
+
     /** Runs a request, and returns its exit code. */
     interface Handler {
         int handle(String request, Consumer<String> out);
@@ -182,7 +185,7 @@ final class ControlSocket implements AutoCloseable {
             if (interrupts) {
                 thread.interrupt();
             }
-            Uninterruptibles.joinUninterruptibly(thread, CLOSE_TIMEOUT);
+            Uninterruptibles.joinUninterruptibly(thread, interrupts ? CLOSE_TIMEOUT : FINISH_TIMEOUT);
         }
     }
 
