@@ -26,6 +26,9 @@ public final class SourceSettings {
     private static final String POLICY = "maxmemory-policy";
     private static final String NO_EVICTION = "noeviction";
 
+    /** The fraction of its limit below which a cache never rejects a write. */
+    private static final double SAFE_FRACTION = 0.9;
+
     /** The other settings that affect applications, with Redis' defaults. */
     private static final Map<String, String> NOT_COPIED = Map.of(
             "appendfsync",
@@ -90,6 +93,9 @@ public final class SourceSettings {
     public void print() {
         if (!events.isEmpty()) {
             report.ok("the cut-over enables " + EVENTS + " " + events);
+        }
+        if (!policy.equals(NO_EVICTION) && (events.contains("e") || events.contains("A"))) {
+            warnings.add("Murmur does not publish the event 'evicted'");
         }
         if (copiesLimit()) {
             report.ok("the cut-over sets " + limit() + " for each node and database");
@@ -180,11 +186,12 @@ public final class SourceSettings {
         if (!copiesLimit()) {
             return;
         }
+        double usableBytes = maxBytesPerNode * (policy.startsWith("allkeys") ? 1 : SAFE_FRACTION);
         try (RedisConnection murmur = target.connect()) {
             Map<String, String> info = fields(murmur.call("INFO", "memory"));
             for (int database = 0; database < Database.COUNT; database++) {
                 String usage = info.getOrDefault("murmur_cache_memory_" + target.cache(database), "");
-                if (maxBytesPerNode > 0 && RedisConnection.attribute(usage, "bytes") > maxBytesPerNode) {
+                if (maxBytesPerNode > 0 && RedisConnection.attribute(usage, "bytes") > usableBytes) {
                     throw new IOException("database " + database + " needs a higher limit in Murmur");
                 }
             }

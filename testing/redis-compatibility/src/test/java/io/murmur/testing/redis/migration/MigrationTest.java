@@ -133,7 +133,7 @@ class MigrationTest {
     }
 
     @Test
-    void copiesNoLimitThatTheDataExceedsAndKeepsTheLimitOfTheCache() throws IOException {
+    void copiesNoLimitThatTheDataAlmostReachesAndKeepsTheLimitOfTheCache() throws IOException {
         MurmurTarget murmur = new MurmurTarget(
                 node.client(), "limited", List.of(new HostAndPort("127.0.0.1", node.redisPort())), RedisLogin.NONE);
         murmur.client().createCache("limited", CacheOptions.defaults());
@@ -144,13 +144,16 @@ class MigrationTest {
                         .standalone();
                 RedisSource source = new RedisSource(new HostAndPort("127.0.0.1", valkey.master()), RedisLogin.NONE);
                 RedisConnection cache = murmur.connect()) {
-            cache.call("SET", "large", new byte[6 << 20]);
+            cache.call("SET", "large", new byte[5_000_000]);
             new SourceSettings(source, murmur, cluster, output::append).copyLimit();
             assertThat(output).contains("cannot set maxmemory 5242880", "needs a higher limit");
 
             cache.call("CONFIG", "SET", "maxmemory", "1gb");
+            valkey.run(valkey.master(), "CONFIG SET maxmemory-policy allkeys-lru notify-keyspace-events Ee");
             new SourceSettings(source, murmur, cluster, output::append).print();
-            assertThat(output).contains("keeps its own size limit").doesNotContain("the cut-over sets", "users");
+            assertThat(output)
+                    .contains("keeps its own size limit", "'evicted'")
+                    .doesNotContain("the cut-over sets", "users");
         }
     }
 
