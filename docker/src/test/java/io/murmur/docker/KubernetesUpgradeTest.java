@@ -107,6 +107,9 @@ class KubernetesUpgradeTest {
         assertThat(attempt("helm upgrade murmur chart --reset-then-reuse-values --set networkPolicy.enabled=true")
                         .output())
                 .contains("this upgrade adds a NetworkPolicy");
+        assertThat(attempt("helm upgrade murmur chart --reset-then-reuse-values")
+                        .output())
+                .contains("set resp.combined-port");
     }
 
     /** Creates the Secrets of the nodes, and one for each user. */
