@@ -116,8 +116,8 @@ class KilledProcessTest {
 
     private static void awaitSocketHeld(Process node) {
         Await.until(
-                "the socket keeper holds the client's socket and its four permanent sockets",
-                () -> node.children().anyMatch(keeper -> sockets(keeper) == 5));
+                "the socket keeper holds the client's socket and its five permanent sockets",
+                () -> node.children().anyMatch(keeper -> sockets(keeper) == 6));
     }
 
     private static String connectionOutcome(Socket client) throws IOException {

@@ -194,7 +194,7 @@ public final class RespPort implements RespServer.Host {
                 new HotKeysCommands(this::statistics),
                 new CommandIntrospection(mode -> port.get().commands(mode)),
                 new HelpCommands(),
-                new AclCommands(this::commands, auditLog.aclLog(), this, security),
+                new AclCommands(mode -> port.get().commands(mode), auditLog.aclLog(), this, security),
                 new ClusterCommands(topologySource, backend.data()::visitLocalKeys),
                 sentinel,
                 new PubSubCommands(this::channels, backend.pubSub()::capacity),

@@ -149,7 +149,7 @@ final class LuaReplies {
         count(ELEMENT_BYTES);
         return switch (lua.type(-1)) {
             case STRING -> new Reply.Bulk(text());
-            case NUMBER -> Reply.number((long) lua.number(-1));
+            case NUMBER -> Reply.number(truncate(lua.number(-1)));
             case BOOLEAN -> protocol == 3 ? new Reply.Bool(lua.isTrue(-1)) : lua.isTrue(-1) ? Reply.ONE : Reply.NIL;
             case TABLE -> table(depth);
             case NIL, LIGHT_USERDATA, FUNCTION, USERDATA, THREAD -> Reply.NIL;
@@ -249,5 +249,10 @@ final class LuaReplies {
         }
         lua.pop(1);
         return entries;
+    }
+
+    /** Converts a number as C does on x86-64, where NaN and all values out of range become the minimum. */
+    private static long truncate(double number) {
+        return number < 0x1p63 ? (long) number : Long.MIN_VALUE;
     }
 }

@@ -220,6 +220,13 @@ final class ScriptCommandsTest {
     }
 
     @Test
+    void returnsMinimumForNumbersOutOfRange() {
+        for (String number : List.of("math.huge", "2^63", "0/0", "-math.huge")) {
+            assertEquals(Long.toString(Long.MIN_VALUE), commands.execute("EVAL return(" + number + ") 0"));
+        }
+    }
+
+    @Test
     void storesScriptOfATransactionAfterTheCommit() {
         commands.execute("MULTI");
         commands.execute("EVAL return(1) 0");

@@ -14,6 +14,7 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.AccessDenial;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
+import io.murmur.redis.session.ServerMode;
 import io.murmur.security.Security;
 import io.murmur.security.User;
 import io.murmur.security.audit.AclLog;
@@ -23,7 +24,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ public final class AclCommands implements CommandGroup {
             "ERR ACL GENPASS argument must be the number of bits for the output password," + " a positive number up to "
                     + MAX_BITS;
 
-    private final Supplier<Commands> commands;
+    private final Function<ServerMode, Commands> commands;
     private final AclLog aclLog;
     private final CommandPermissions.CacheLookup cacheLookup;
     private final @Nullable Security security;
@@ -57,7 +57,7 @@ public final class AclCommands implements CommandGroup {
      * @param security null if security is off
      */
     public AclCommands(
-            Supplier<Commands> commands,
+            Function<ServerMode, Commands> commands,
             AclLog aclLog,
             CommandPermissions.CacheLookup cacheLookup,
             @Nullable Security security) {
@@ -104,7 +104,7 @@ public final class AclCommands implements CommandGroup {
             throw new CommandException("ERR Unknown category '" + request.truncated(2) + "'");
         }
         call.reply(Reply.arrayOf(
-                commands.get().allWithSubcommands().stream()
+                known(call).allWithSubcommands().stream()
                         .filter(command -> CommandCategories.of(command).contains("@" + category))
                         .map(Command::name)
                         .toList(),
@@ -150,14 +150,15 @@ public final class AclCommands implements CommandGroup {
             line.append(" (cache=")
                     .append(cache)
                     .append(' ')
-                    .append(AclRules.of(user, cache, commands.get()).text())
+                    .append(AclRules.of(user, cache, commands.apply(ServerMode.COMBINED))
+                            .text())
                     .append(')');
         }
         return line.toString();
     }
 
     private AclRules globalRules(User user) {
-        return AclRules.of(user, User.ANY_CACHE, commands.get());
+        return AclRules.of(user, User.ANY_CACHE, commands.apply(ServerMode.COMBINED));
     }
 
     /** Returns the caches that the user's permissions name explicitly. */
@@ -181,7 +182,7 @@ public final class AclCommands implements CommandGroup {
         }
         List<Reply> selectors = new ArrayList<>();
         for (String cache : explicitCaches(user)) {
-            AclRules rules = AclRules.of(user, cache, commands.get());
+            AclRules rules = AclRules.of(user, cache, commands.apply(ServerMode.COMBINED));
             selectors.add(new Reply.Pairs(List.of(
                     CommandSupport.pair("commands", Reply.bulk(rules.commands())),
                     CommandSupport.pair("keys", Reply.bulk(rules.keys())),
@@ -211,10 +212,10 @@ public final class AclCommands implements CommandGroup {
             throw new CommandException("ERR User '" + call.request().truncated(2) + "' not found");
         }
         CommandRequest inner = LevelOptions.unwrap(call.request().from(3));
-        if (commands.get().named(inner.name()) == null) {
+        if (known(call).named(inner.name()) == null) {
             throw new CommandException("ERR Command '" + inner.truncated(0) + "' not found");
         }
-        Command command = commands.get().of(inner);
+        Command command = known(call).of(inner);
         String cache = CommandPermissions.cache(cacheLookup, call.selectedCache(), command, inner)
                 .name();
         AccessDenial denial = user == null ? null : CommandPermissions.denial(command, inner, user, cache);
@@ -277,5 +278,9 @@ public final class AclCommands implements CommandGroup {
     private static String securityOffError() {
         return "ERR security is off, so only the unrestricted user 'default' exists; to add users, set"
                 + " 'security: on' and point the 'users' setting to a users file";
+    }
+
+    private Commands known(CommandCall call) {
+        return commands.apply(call.session().connection().mode());
     }
 }
