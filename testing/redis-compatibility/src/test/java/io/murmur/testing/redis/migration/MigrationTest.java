@@ -5,6 +5,7 @@ import static io.murmur.fixtures.RedisRelease.VALKEY_9_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.CacheOptions;
+import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RedisDeployment;
 import io.murmur.fixtures.RedisRelease;
 import io.murmur.fixtures.RespClient;
@@ -145,6 +146,9 @@ class MigrationTest {
                 RedisSource source = new RedisSource(new HostAndPort("127.0.0.1", valkey.master()), RedisLogin.NONE);
                 RedisConnection cache = murmur.connect()) {
             cache.call("SET", "large", new byte[5_000_000]);
+            Await.until(
+                    "INFO counts the key",
+                    () -> valkey.run(node.redisPort(), "INFO memory").contains("memory_limited:keys=1"));
             new SourceSettings(source, murmur, cluster, output::append).copyLimit();
             assertThat(output).contains("cannot set maxmemory 5242880", "needs a higher limit");
 
