@@ -234,14 +234,13 @@ class CacheLifecycleTest {
         run("cache", "create", "session", "--ttl", "30m");
         try (RespClient client = new RespClient(cluster.node("b").respPort());
                 MurmurClient murmur = cluster.client()) {
+            long startMillis = System.currentTimeMillis();
             assertThat(client.run("SET session:42 value")).isEqualTo("OK");
             assertThat(client.run("SETRANGE session:43 0 value")).isEqualTo("5");
             assertThat(client.run("SET user:42 value")).isEqualTo("OK");
 
             assertThat(cache(murmur, "session").get("session:42", QUORUM)).contains("value");
             assertThat(cache(murmur, "default").get("user:42", QUORUM)).contains("value");
-            assertThat(client.run("TTL session:42")).isBetween("1790", "1800");
-            assertThat(client.run("TTL session:43")).isBetween("1790", "1800");
             assertThat(client.run("MGET session:42 session:43")).isEqualTo("[\"value\", \"value\"]");
             assertThat(client.run("KEYS session:*2")).isEqualTo("[\"session:42\"]");
             assertThat(client.run("SCAN 0 COUNT 100 MATCH user:*")).contains("user:42");
@@ -258,7 +257,10 @@ class CacheLifecycleTest {
             client.run("EXEC");
             assertThat(client.run("GET session:1")).isEqualTo("\"vvv\"");
             assertThat(client.run("GET user:1")).isEqualTo("\"vvv\"");
-            assertThat(client.run("TTL session:1")).isBetween("1790", "1800");
+            for (String key : List.of("session:42", "session:43", "session:1")) {
+                long writeMillis = Long.parseLong(client.run("PEXPIRETIME " + key)) - 1_800_000;
+                assertThat(writeMillis).as(key).isBetween(startMillis - 1000, System.currentTimeMillis() + 1000);
+            }
             client.run("RPUSH names session:1");
             assertThat(client.run("SORT names BY nosort GET *")).contains("'default' and 'session' in one command");
 
