@@ -285,8 +285,10 @@ class CacheLifecycleTest {
                 "set few | nothing to change",
                 "drop few | is in the nodes' configuration",
                 "drop none | there is no cache 'none'",
+                "drop none --dry-run | there is no cache 'none'",
                 "show none | there is no cache 'none'",
                 "clear none | there is no cache 'none'",
+                "clear none --dry-run | there is no cache 'none'",
                 "clear none --prefix x | there is no cache 'none'",
             })
     void rejectsInvalidCacheCommands(String words, String reason) {

@@ -47,6 +47,7 @@ final class CacheClearCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        preview.checkCacheExists(node, name);
         ObjectNode change = AdminHttpClient.changeRequest("clear").put("cache", name);
         PrintWriter out = out();
         String selection = prefix == null ? "" : "the keys that start with '" + prefix + "' among ";

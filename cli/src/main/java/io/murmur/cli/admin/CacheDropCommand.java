@@ -32,6 +32,7 @@ final class CacheDropCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        preview.checkCacheExists(node, name);
         Predicate<String> isDropped =
                 cache -> cache.equals(name) || Database.of(cache).parent().equals(name);
         if (preview.announce(DeletionPreview.keysOf(node, isDropped), out())) {

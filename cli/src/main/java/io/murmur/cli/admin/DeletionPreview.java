@@ -16,6 +16,13 @@ final class DeletionPreview {
     @Option(names = "--dry-run", description = "only show what would be deleted")
     private boolean isDryRun;
 
+    /** Fails a dry run for an unknown cache. A real run leaves that to the node, which can resume a drop. */
+    void checkCacheExists(AdminHttpClient node, String name) throws IOException, InterruptedException {
+        if (isDryRun) {
+            node.cache(name);
+        }
+    }
+
     /** Prints the losses, and returns whether the command should delete them. */
     boolean announce(List<String> losses, PrintWriter out) {
         losses.forEach(loss -> out.println((isDryRun ? "would delete " : "deleting ") + loss));
