@@ -225,6 +225,7 @@ class AccessRulesTest {
                 + " role scan script|debug script|exists script|kill script|load script|show select"
                 + " sentinel|ckquorum sentinel|config sentinel|failover sentinel|flushconfig"
                 + " sentinel|get-master-addr-by-name sentinel|master sentinel|masters sentinel|monitor"
+                + " sentinel|get-primary-addr-by-name sentinel|primary sentinel|primaries"
                 + " sentinel|myid sentinel|remove sentinel|replicas sentinel|reset sentinel|sentinels sentinel|set"
                 + " sentinel|slaves spublish ssubscribe subscribe sunsubscribe time unsubscribe unwatch wait"
                 + " waitaof";

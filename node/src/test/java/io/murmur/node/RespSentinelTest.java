@@ -91,6 +91,11 @@ class RespSentinelTest {
                 .startsWith("[\"name\", \"mymaster\", \"ip\", \"127.0.0.1\", " + port)
                 .contains("\"flags\", \"master\"")
                 .contains("\"num-slaves\", \"2\"");
+        assertThat(execute("a", "SENTINEL GET-PRIMARY-ADDR-BY-NAME mymaster")).isEqualTo(address(master("a")));
+        assertThat(execute("a", "SENTINEL PRIMARY mymaster"))
+                .startsWith("[\"name\"")
+                .contains(port);
+        assertThat(execute("a", "SENTINEL PRIMARIES")).startsWith("[[\"name\"").contains(port);
         assertThat(execute("a", "SENTINEL MASTERS"))
                 .startsWith("[[\"name\", \"mymaster\"")
                 .contains(port);

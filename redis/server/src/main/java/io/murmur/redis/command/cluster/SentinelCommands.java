@@ -45,12 +45,15 @@ public final class SentinelCommands implements CommandGroup {
     @Override
     public void register(CommandHandlers handlers) {
         handlers.add("sentinel|get-master-addr-by-name", masterQuery(this::address));
+        handlers.add("sentinel|get-primary-addr-by-name", masterQuery(this::address));
         handlers.add("sentinel|master", masterQuery(this::master));
+        handlers.add("sentinel|primary", masterQuery(this::master));
         handlers.add("sentinel|replicas", masterQuery(this::replicas));
         handlers.add("sentinel|slaves", masterQuery(this::replicas));
         handlers.add("sentinel|sentinels", this::sentinels);
         handlers.add("sentinel|ckquorum", masterQuery(this::checkQuorum));
         handlers.add("sentinel|masters", this::masters);
+        handlers.add("sentinel|primaries", this::masters);
         handlers.add("sentinel|myid", this::myId);
         for (String name : List.of("config", "failover", "flushconfig", "monitor", "remove", "reset", "set")) {
             handlers.add("sentinel|" + name, CommandSupport.unsupported("there is no leader to monitor or fail over"));
