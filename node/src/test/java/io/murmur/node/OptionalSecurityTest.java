@@ -153,6 +153,8 @@ class OptionalSecurityTest {
             assertThat(secure.run("PING")).isEqualTo("PONG");
             assertThat(combined.run("PING")).isEqualTo("PONG");
             assertThat(sentinel.run("PING")).as("makes Redisson log in").contains("NOAUTH");
+            assertThat(sentinel.run("AUTH default anything")).isEqualTo("OK");
+            assertThat(sentinel.run("PING")).isEqualTo("PONG");
             assertThat(sentinel.run("HELLO 3 AUTH rita ritarita")).contains("sentinel");
             assertThat(sentinel.run("PING")).isEqualTo("PONG");
         }

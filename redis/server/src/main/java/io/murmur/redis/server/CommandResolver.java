@@ -104,6 +104,7 @@ final class CommandResolver {
     private boolean isLoginProbe(CommandRequest request) {
         return server.security() != null
                 && session.user() == null
+                && !session.hasLoggedInAnonymously()
                 && request.is(0, "ping")
                 && session.connection().mode() == ServerMode.SENTINEL
                 && session.connection().usesTls();

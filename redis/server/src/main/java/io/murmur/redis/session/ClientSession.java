@@ -181,6 +181,7 @@ public final class ClientSession {
     private volatile @Nullable User user;
 
     private boolean isLoggingIn;
+    private boolean hasLoggedInAnonymously;
     private String name = "";
     private String clientLibrary = "";
     private String clientLibraryVersion = "";
@@ -318,6 +319,15 @@ public final class ClientSession {
 
     public void setLoggingIn(boolean isWaiting) {
         isLoggingIn = isWaiting;
+    }
+
+    /** Returns whether this node has accepted credentials from the client without assigning a user. */
+    public boolean hasLoggedInAnonymously() {
+        return hasLoggedInAnonymously;
+    }
+
+    public void markAnonymousLogin() {
+        hasLoggedInAnonymously = true;
     }
 
     /** Returns the name set with {@code CLIENT SETNAME}, or an empty string. */
@@ -559,6 +569,7 @@ public final class ClientSession {
         isReadOnly = false;
         isNoEvict = false;
         isNoTouch = false;
+        hasLoggedInAnonymously = false;
         fieldsets.discardAll();
         release();
     }

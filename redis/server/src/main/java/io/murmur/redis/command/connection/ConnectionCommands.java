@@ -201,6 +201,7 @@ public final class ConnectionCommands implements CommandGroup {
             callback.run();
         };
         if (security == null || Security.isAnonymousUser(security, UsernameOptions.user(userWithOptions))) {
+            call.session().markAnonymousLogin();
             onAuthenticated.accept(null);
         } else {
             authenticate(
