@@ -98,7 +98,7 @@ public final class SourceSettings {
             warnings.add("Murmur does not publish the event 'evicted'");
         }
         if (copiesLimit()) {
-            report.ok("the cut-over sets " + limit() + " for each node and database");
+            report.ok("the cut-over sets " + limit() + " for each node and database, if the data fits");
         } else if (hasOwnLimit()) {
             warnings.add("the cache keeps its own size limit and policy; those of Redis correspond to " + limit());
         }
@@ -188,11 +188,12 @@ public final class SourceSettings {
         }
         double usableBytes = maxBytesPerNode * (policy.startsWith("allkeys") ? 1 : SAFE_FRACTION);
         try (RedisConnection murmur = target.connect()) {
-            Map<String, String> info = fields(murmur.call("INFO", "memory"));
-            for (int database = 0; database < Database.COUNT; database++) {
-                String usage = info.getOrDefault("murmur_cache_memory_" + target.cache(database), "");
-                if (maxBytesPerNode > 0 && RedisConnection.attribute(usage, "bytes") > usableBytes) {
-                    throw new IOException("database " + database + " needs a higher limit in Murmur");
+            for (Map<String, String> info : target.info("memory")) {
+                for (int database = 0; database < Database.COUNT; database++) {
+                    String usage = info.getOrDefault("murmur_cache_memory_" + target.cache(database), "");
+                    if (maxBytesPerNode > 0 && RedisConnection.attribute(usage, "bytes") > usableBytes) {
+                        throw new IOException("database " + database + " needs a higher limit in Murmur");
+                    }
                 }
             }
             murmur.call("CONFIG", "SET", MAX_MEMORY, maxBytesPerNode, POLICY, policy);

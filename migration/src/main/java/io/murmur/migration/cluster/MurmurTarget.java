@@ -8,7 +8,9 @@ import io.murmur.migration.redis.RedisLogin;
 import io.murmur.model.Database;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import redis.clients.jedis.HostAndPort;
 
 /**
@@ -61,6 +63,21 @@ public final class MurmurTarget {
                 }
             }
         }
+    }
+
+    /** Returns the fields of an {@code INFO} section from each node that replies. Fails if none does. */
+    public List<Map<String, String>> info(String section) throws IOException {
+        List<Map<String, String>> replies = new ArrayList<>();
+        for (HostAndPort address : redisAddresses) {
+            try (RedisConnection node = connect(address)) {
+                replies.add(RedisConnection.fields(node.call("INFO", section)));
+            } catch (IOException e) {
+                if (replies.isEmpty() && address.equals(redisAddresses.getLast())) {
+                    throw e;
+                }
+            }
+        }
+        return replies;
     }
 
     private synchronized HostAndPort nextAddress() {

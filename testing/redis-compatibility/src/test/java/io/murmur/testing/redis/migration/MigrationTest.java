@@ -23,6 +23,7 @@ import io.murmur.testsupport.EmbeddedMurmur;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -144,12 +145,18 @@ class MigrationTest {
                         .options("--maxmemory", "5mb")
                         .standalone();
                 RedisSource source = new RedisSource(new HostAndPort("127.0.0.1", valkey.master()), RedisLogin.NONE);
+                EmbeddedMurmur empty = EmbeddedMurmur.start(Map.of("resp.enabled", "true"));
                 RedisConnection cache = murmur.connect()) {
+            empty.client().createCache("limited", CacheOptions.defaults());
+            List<HostAndPort> nodes = Stream.of(empty.redisPort(), FreePorts.reserve(), node.redisPort())
+                    .map(port -> new HostAndPort("127.0.0.1", port))
+                    .toList();
+            MurmurTarget uneven = new MurmurTarget(node.client(), "limited", nodes, RedisLogin.NONE);
             cache.call("SET", "large", new byte[5_000_000]);
             Await.until(
                     "INFO counts the key",
                     () -> valkey.run(node.redisPort(), "INFO memory").contains("memory_limited:keys=1"));
-            new SourceSettings(source, murmur, cluster, output::append).copyLimit();
+            new SourceSettings(source, uneven, cluster, output::append).copyLimit();
             assertThat(output).contains("cannot set maxmemory 5242880", "needs a higher limit");
 
             cache.call("CONFIG", "SET", "maxmemory", "1gb");
