@@ -144,6 +144,24 @@ class KeyTrackingTest {
     }
 
     @Test
+    void tracksUndeclaredKeysThatScriptsRead() throws Exception {
+        String script = "return redis.call('get', ARGV[1])";
+        reader.run("CLIENT TRACKING ON OPTOUT");
+        reader.run("CLIENT CACHING NO");
+        reader.execute("EVAL", script, "0", "untracked");
+        reader.execute("EVAL", script, "0", "alone");
+        reader.run("MULTI");
+        reader.execute("EVAL", script, "0", "queued");
+        reader.run("EXEC");
+
+        writer.run("SET untracked 1");
+        writer.run("SET alone 1");
+        assertThat(reader.receive()).isEqualTo(invalidation("alone"));
+        writer.run("SET queued 1");
+        assertThat(reader.receive()).isEqualTo(invalidation("queued"));
+    }
+
+    @Test
     void doesNotInvalidateChangeThatTransactionAlreadySaw() throws Exception {
         writer.run("MSET a 1 b 2");
         reader.run("CLIENT TRACKING ON");

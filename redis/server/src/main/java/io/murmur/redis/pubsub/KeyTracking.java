@@ -2,10 +2,13 @@ package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.MapMaker;
 import io.murmur.model.Key;
+import io.murmur.model.Limits;
 import io.murmur.model.TagRecord;
 import io.murmur.model.Version;
 import io.murmur.redis.backend.ChangeBackend;
+import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
@@ -68,6 +71,9 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     /** The ids of the registrations that have read each key since its last invalidation. */
     private final Map<Key, long[]> readers = new ConcurrentHashMap<>();
+
+    /** The registration id of each script request whose reads are tracked. Compares requests by identity. */
+    private final Map<CommandRequest, Long> scripts = new MapMaker().weakKeys().makeMap();
 
     private final Set<String> caches = ConcurrentHashMap.newKeySet();
 
@@ -282,17 +288,42 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
             return;
         }
         String cache = command.cache().name();
-        session.tracking().trackCache(cache);
-        if (caches.add(cache)) {
-            // Changes can be missed until tracking is active, so clients receive a full invalidation at that point.
-            tracker.track(cache, () -> {});
-        }
+        trackCache(session, cache);
         if (tracksKeys) {
+            if (command.command().isScript()) {
+                scripts.put(command.request(), session.tracking().registrationId());
+            }
             for (byte[] bytes : command.keyArguments()) {
                 Key key = new Key(cache, bytes);
                 session.tracking()
                         .beforeRead(key, addReader(key, session.tracking().registrationId()));
             }
+        }
+    }
+
+    @Override
+    public void beforeScriptCommand(CommandRequest script, ResolvedCommand command) {
+        Registration reader = registrations.get(scripts.getOrDefault(script, 0L));
+        if (reader == null || command.command().has(Command.Flag.WRITE)) {
+            return;
+        }
+        String cache = command.cache().name();
+        for (byte[] bytes : command.keyArguments()) {
+            if (bytes.length <= Limits.KEY_CEILING_BYTES && addReader(new Key(cache, bytes), reader.id)) {
+                execute(reader.session, () -> {
+                    if (registrations.containsKey(reader.id)) {
+                        trackCache(reader.session, cache);
+                    }
+                });
+            }
+        }
+    }
+
+    private void trackCache(ClientSession session, String cache) {
+        session.tracking().trackCache(cache);
+        if (caches.add(cache)) {
+            // Changes can be missed until tracking is active, so clients receive a full invalidation at that point.
+            tracker.track(cache, () -> {});
         }
     }
 

@@ -152,6 +152,7 @@ final class ScriptRunner {
         if (!mayWrite && !command.command().isReadOnly()) {
             return Reply.error("ERR Write commands are not allowed from read-only scripts.");
         }
+        session.tracking().beforeScriptCommand(call.request(), command);
         return command.runOn(staged, session, true);
     }
 }

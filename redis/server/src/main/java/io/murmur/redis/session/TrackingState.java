@@ -5,6 +5,7 @@ import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.redis.resp.CommandRequest;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -43,6 +44,9 @@ public final class TrackingState {
 
         /** Schedules an invalidation for the time, in milliseconds since the Unix epoch, at which a value expires. */
         void expires(Key key, long atMillis);
+
+        /** Registers the keys that a command of a tracked script is about to read, including undeclared ones. */
+        void beforeScriptCommand(CommandRequest script, ResolvedCommand command);
     }
 
     private static final Version NO_VERSION = new Version(0, new NodeId(0, 0));
@@ -65,7 +69,7 @@ public final class TrackingState {
     private final Set<Key> deferred = new HashSet<>();
 
     private @Nullable Options options;
-    private @Nullable Table table;
+    private volatile @Nullable Table table;
     private long registrationId;
     private boolean hasCachingOverride;
     private boolean isRedirectBroken;
@@ -165,6 +169,14 @@ public final class TrackingState {
         readVersion.put(key, READ_IN_FLIGHT);
         if (readVersion.size() > MAX_READ_VERSIONS) {
             readVersion.remove(readVersion.keySet().iterator().next());
+        }
+    }
+
+    /** Calls {@link Table#beforeScriptCommand} if tracking is on. Thread-safe. */
+    public void beforeScriptCommand(CommandRequest script, ResolvedCommand command) {
+        Table current = table;
+        if (current != null) {
+            current.beforeScriptCommand(script, command);
         }
     }
 
