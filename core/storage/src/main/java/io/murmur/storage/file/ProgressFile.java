@@ -203,7 +203,7 @@ public final class ProgressFile {
 
     private static int checksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes.array(), 0, BODY_BYTES);
+        crc.update(bytes.slice(0, BODY_BYTES));
         return (int) crc.getValue();
     }
 }
