@@ -245,6 +245,9 @@ public class IdentityTest {
 
             Node restored = cluster.start("c", "data", data.toString());
 
+            cluster.awaitLinks();
+            Await.until(
+                    "the rebuild has ended", () -> restored.engine().losses().isEmpty());
             cluster.awaitConnected();
             assertOriginalIsMember(cluster, "c");
             Await.until(
