@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedFilesTest {
     private static final int KEYS = 40;
 
-    /** So long that the first keys are in SSTables, and the last ones only in the commit log. */
+    /** Fills several memtables, so that the first keys are in SSTables and the last only in the commit log. */
     private static final String PADDING = ".".repeat(70_000);
 
     private enum Fault {

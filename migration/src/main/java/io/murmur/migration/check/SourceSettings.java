@@ -52,7 +52,7 @@ public final class SourceSettings {
     /** Murmur's parameters before any are copied. */
     private final Map<String, String> current;
 
-    /** The warnings, of which several masters may have the same. */
+    /** The distinct warnings of all masters. */
     private final Set<String> warnings = new TreeSet<>();
 
     private String events = "";

@@ -46,7 +46,7 @@ final class ShardReceiver implements AutoCloseable {
     private final Thread thread = new Thread(this::run, "migration-receiver");
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** When the master wrote the bytes from some offsets on, at the earliest, by {@link System#nanoTime}. */
+    /** For some offsets, the earliest time at which the master wrote them, by {@link System#nanoTime}. */
     private final NavigableMap<Long, Long> writeTimes = new ConcurrentSkipListMap<>();
 
     private volatile Shard shard;

@@ -109,7 +109,7 @@ public final class SimulatedDisk implements Disk {
         failsNextSync = true;
     }
 
-    /** Returns the current content of all files by name, like a volume snapshot. */
+    /** Returns a map from each file name to its current content, like a volume snapshot. */
     public Map<String, byte[]> snapshot() {
         Map<String, byte[]> files = new TreeMap<>();
         names.forEach((name, file) -> {

@@ -35,7 +35,7 @@ public record KeyChange(
     public enum Ttl {
         UNCHANGED,
         SET,
-        /** Set to a time in the past, so that the written value expired at once. */
+        /** Set to a time in the past, so that the written value expired immediately. */
         ELAPSED,
         REMOVED;
 
