@@ -186,9 +186,11 @@ final class MurmurProcess implements SimulatedProcess {
         this.maxCatchUpDelayMillis = plan != null && environment.random().nextInt(3) == 0 ? 8_000 : 20;
         this.isPurgedOften = environment.random().nextInt(4) == 0;
         this.syncBytesPerSecond = 20_000L + environment.random().nextInt(500_000);
-        int randomShards = 1 + environment.random().nextInt(MAX_SHARDS);
+        int wantedShards = profile == SimulationProfile.FULL_SIZE
+                ? MAX_SHARDS
+                : 1 + environment.random().nextInt(MAX_SHARDS);
         // Mutants assume that a single event loop handles all requests.
-        this.shards = mutant == Mutant.NONE ? randomShards : 1;
+        this.shards = mutant == Mutant.NONE ? wantedShards : 1;
         this.engine = Engine.open(settings(), environment(), new MutantInterception(), new RingListener());
         requireNoDamage(engine.store());
         mutation.onOpen(engine.store());
@@ -529,7 +531,10 @@ final class MurmurProcess implements SimulatedProcess {
                 // Include values in the change feed even though few keys change.
                 0,
                 CLEANUP_DELAY,
-                mutation.mutatePageSettings(PAGES),
+                mutation.mutatePageSettings(
+                        profile == SimulationProfile.FULL_SIZE
+                                ? PageSettings.of(TreeShape.DEFAULT, HeapShare.AMPLE_HEAP_BYTES)
+                                : PAGES),
                 HeapShare.AMPLE_HEAP_BYTES);
     }
 
@@ -592,7 +597,7 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private int fileBytes() {
-        return profile == SimulationProfile.BULK ? 1 << 20 : SMALL_FILE_BYTES;
+        return profile == SimulationProfile.BULK || profile == SimulationProfile.FULL_SIZE ? 1 << 20 : SMALL_FILE_BYTES;
     }
 
     private HintSettings hints(int index) {

@@ -28,6 +28,8 @@ enum SimulationProfile {
     /** Like {@link #HINTS_ALONE}, with files for thousands of writes. */
     BULK(LONG.hintWindow, LONG.purgeAfter, 0),
 
+    /** Like {@link #BULK}, with several shards on every node and the page sizes of a real node. */
+    FULL_SIZE(LONG.hintWindow, LONG.purgeAfter, 0),
     /** All hints are discarded, so replicas converge through anti-entropy only. */
     ROUNDS_ALONE(LONG.hintWindow, LONG.purgeAfter, 0),
 
@@ -184,7 +186,7 @@ enum SimulationProfile {
 
     /** Returns whether anti-entropy is enabled. */
     boolean hasAntiEntropy() {
-        return this != HINTS_ALONE && this != BULK && this != PAGED_WITHOUT_REPAIR;
+        return this != HINTS_ALONE && this != BULK && this != FULL_SIZE && this != PAGED_WITHOUT_REPAIR;
     }
 
     /** Selects an eviction profile by the seed modulo 7, independently of the choices that use moduli 2 to 5. */
