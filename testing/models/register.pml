@@ -13,6 +13,7 @@
  *   BOUNDS          a SET may name an upper bound of the local cell as its parent; needs HIGHEST_IDS
  *   MISSING_LINKS   any search may fail because links have been discarded
  *   FLOORS          replicas restart
+ *   CONFIRMATIONS   an operation that changes nothing has only the near replica's promise; not with INSTANT_READS
  *   INSTANT_READS   a read sees two replicas in one step, which needs fewer states
  *   ONLY_FAST_PATH  there are no prepare phases, which needs fewer states
  *
@@ -124,7 +125,10 @@ inline store() {
   printf("a replica stores ballot %d, unsettled: %d\n", B, isUnsettled[R])
 }
 
-/* The first promise. If R is the coordinator's own replica, it may propose at once (decision 0058). */
+/*
+ * The first promise. If R is the near replica, the coordinator may propose at once (decision 0058). It need not be on
+ * the same node, because no later step depends on R, which may meanwhile restart or serve other ballots.
+ */
 #define begin(job, kind) beginAfter(cell[R], job, kind)
 inline beginAfter(basis, job, kind) {
   task[B] = job; phase[B] = kind; promise[R] = B; parent[B] = basis;
@@ -173,6 +177,14 @@ active [3 * BALLOTS] proctype Attempt() {
   :: STEP(phase[B] == CONDITIONAL && promise[R] < B ->
        promise[R] = B;
        if :: CONDITION -> store(); phase[B] = STORED :: else fi)
+#ifdef COUNT_NEAR_REPLICA_TWICE
+  :: STEP(phase[B] == CONDITIONAL && promise[R] == B && CONDITION -> store(); phase[B] = STORED)
+#endif
+#ifdef CONFIRMATIONS
+  /* The promise is the first half of a read, and its ballot is never proposed. */
+  :: STEP(CAN_START && !IS_READING && !isUnsettled[R] ->
+       promise[R] = B; phase[B] = FAILED; startRead(); wasRead[R] = true; readCell = cell[R])
+#endif
 #ifndef ONLY_FAST_PATH
   :: STEP(CAN_RUN(1) -> begin(1, PREPARING))
   :: STEP(CAN_RUN(2) -> begin(2, PREPARING))
@@ -209,6 +221,9 @@ active [3] proctype Replica() {
   :: STEP(HAS_READ_ONE && !wasRead[R] && HOLDS(R, readCell) ->
        printf("GET returns %d\n", value[readCell]);
        reply(0, value[readCell]); readCell = 0; wasRead[0] = false; wasRead[1] = false; wasRead[2] = false)
+#endif
+#ifdef CONFIRM_LATE_OPERATION
+  :: d_step { HAS_READ_ONE -> startRead() }
 #endif
 #ifdef FLOORS
   :: STEP(promise[R] < BALLOTS -> promise[R]++) /* a restart replaces a promise with a higher floor */

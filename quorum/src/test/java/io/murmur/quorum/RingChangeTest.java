@@ -638,8 +638,9 @@ class RingChangeTest {
                 it -> it.warmUp().put("value", Consistency.ALL),
                 "atomic operation",
                 it -> {
-                    it.submit(new ClientRequest.AtomicUpdate(
-                            1, 1, it.inFiveSeconds(), ShardTestBench.KEY, new AtomicOperation.Increment(1, 0)));
+                    it.withoutNearReplica()
+                            .submit(new ClientRequest.AtomicUpdate(
+                                    1, 1, it.inFiveSeconds(), ShardTestBench.KEY, new AtomicOperation.Increment(1, 0)));
                     it.respond(SECOND, null);
                     it.rejectAsStale(THIRD, JOINT.epoch());
                 });

@@ -370,6 +370,12 @@ public class ShardTestBench {
         return this;
     }
 
+    /** Makes operations on keys that are not in memory run both phases of Paxos, as after a slow read of the disk. */
+    public ShardTestBench withoutNearReplica() {
+        onRingRead = () -> shard.context().plans().avoid(SELF);
+        return this;
+    }
+
     private void send(NodeId to, Message message) {
         if (message instanceof StoreWrites batch) {
             batches.add(new Sent(to, batch));

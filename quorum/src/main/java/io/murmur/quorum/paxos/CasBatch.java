@@ -163,7 +163,9 @@ final class CasBatch {
                 call.markPossibleRetry();
                 continue;
             }
-            if (applied.size() == MAX_OPERATIONS || (call.write() == null && needsTagValidation(call))) {
+            // The near replica may have returned its cell before a late operation started, and has not searched for it.
+            boolean isLate = isSpeculative && !queue.arrivedBeforePrepare(call);
+            if (isLate || applied.size() == MAX_OPERATIONS || (call.write() == null && needsTagValidation(call))) {
                 break;
             }
             TransactionLock heldLock = TransactionLock.of(state);

@@ -55,9 +55,9 @@ import org.jspecify.annotations.Nullable;
  * it promised.
  * <h2>Fast path</h2>
  *
- * <p>With up to three replicas, the operations are applied to the local cell immediately ({@link FastPath}). If that
- * was not current, both phases follow. Such proposals for different keys share their messages ({@link WriteBatcher}).
- * Puts, deletes and reads can also be left to another replica ({@link Forwarder}).
+ * <p>With up to three replicas, the operations are applied to the cell of this node or of a replica in its zone
+ * ({@link FastPath}). If that was not current, both phases follow. A replica's proposals for different keys share their
+ * messages ({@link WriteBatcher}). Puts, deletes and reads can also be left to another replica ({@link Forwarder}).
  * <h2>Plain writes</h2>
  *
  * <p>Plain writes do not run Paxos, but a write that arrives below a promised ballot is not acknowledged, and is
@@ -111,9 +111,11 @@ final class CasProposer implements PendingOperation {
 
     private record Preparing(CasRound round, boolean isFollowUp) implements InRound {}
 
+    private record PreparingNear(CasRound round, boolean isFollowUp) implements InRound {}
+
     private record Accepting(CasRound round, Proposal proposal) implements InRound {}
 
-    /** Checking that the local cell is current, for operations that change nothing. */
+    /** Checking that the near replica's cell is current, for operations that change nothing. */
     private record Confirming(CasRound round, CasBatch batch) implements InRound {}
 
     private record Ended() implements State {}
@@ -200,7 +202,7 @@ final class CasProposer implements PendingOperation {
 
     /** Queues an operation and starts its deadline timer. */
     void add(CasCall<?> call) {
-        queue.add(call, state instanceof Preparing);
+        queue.add(call, state instanceof Preparing || state instanceof PreparingNear);
         call.onQueued(context.now());
         call.scheduleExpiry(context, this::expire);
         if (state instanceof Forwarding forwarding) {
@@ -293,14 +295,14 @@ final class CasProposer implements PendingOperation {
         boolean maySkipPrepare = doubts.isEmpty() && !queue.hasPossibleRetry();
         Proposal proposal = maySkipPrepare && prepared != null ? fastPath.propose(prepared) : null;
         if (proposal != null) {
-            accept(proposal);
+            accept(proposal, plan.self());
             return;
         }
         boolean isFollowUp = prepared != null && prepared.isBusy();
         switch (maySkipPrepare && !isContended ? fastPath.next(plan, level, isFollowUp) : new FastPath.Prepare()) {
-            case FastPath.Accept step -> acceptInBatchOrAlone(step.proposal());
-            case FastPath.Confirm step -> confirm(step.batch(), prepared);
-            case FastPath.Load ignored -> loadLocalCell();
+            case FastPath.Accept step -> acceptInBatchOrAlone(step.proposal(), plan.self());
+            case FastPath.Confirm step -> confirm(step.batch(), plan.self(), prepared);
+            case FastPath.PrepareNear step -> prepareNear(step.index(), isFollowUp);
             case FastPath.Prepare ignored -> prepare(priority, isFollowUp || isStoringLastResult());
         }
     }
@@ -317,7 +319,7 @@ final class CasProposer implements PendingOperation {
         }
         shared.batches().send();
         Forwarder forwarder = new Forwarder(context, plan, target, timer, this::start, () -> {
-            shared.targets().recordFailure(target);
+            context.plans().avoid(target);
             restart(Reason.REPLACEMENT);
         });
         timer.resetConflicts();
@@ -341,22 +343,46 @@ final class CasProposer implements PendingOperation {
 
     // ---- fast path
 
-    /** Waits briefly for the local replica's disk, which is faster than a round trip with the old values. */
-    private void loadLocalCell() {
-        Paused loading = new Paused(WaitCause.DISK, null);
-        await(loading);
-        timer.after(timer.shortTimeoutNanos(deadlineNanos), this::start);
-        context.replica().load(key, () -> {
-            if (state.equals(loading)) {
-                timer.after(0, this::start);
-            }
-        });
+    /** Asks the near replica for a promise. If that is slow, the other replicas can still run both phases. */
+    private void prepareNear(int near, boolean isFollowUp) {
+        CasRound round = newRound(near);
+        ballot = context.hybridClock().stamp();
+        if (tryStart(new PreparingNear(round, isFollowUp))) {
+            timer.shorten(deadlineNanos, () -> {
+                context.plans().avoid(plan.node(near));
+                trace.timedOut(Action.PREPARE);
+                restart(Reason.REPLACEMENT);
+            });
+            List<IdempotencyKey> searched = queue.ids().stream()
+                    .limit(PeerRequest.MAX_OPERATIONS)
+                    .map(operation -> new IdempotencyKey(operation, round.startedNanos(), true))
+                    .toList();
+            round.prepareNear(
+                    trace, new PeerRequest.Prepare(id, plan.epoch(), deadlineNanos, key, ballot, null, searched));
+        }
     }
 
-    private void acceptInBatchOrAlone(Proposal proposal) {
+    private void onNearReply(PreparingNear preparing, int near, PeerReply reply) {
+        if (reply instanceof PeerReply.BallotRejected rejected) {
+            onPreempted(preparing.round(), rejected.version());
+        } else if (!(reply instanceof PeerReply.Promised promise)) {
+            restart(Reason.REPLACEMENT);
+        } else if (promise.cell() != null && !ballot.isAfter(promise.cell().version())) {
+            onPreempted(preparing.round(), promise.cell().version());
+        } else if (!expireOverdue(context.now())) {
+            switch (fastPath.afterPromise(plan, ballot, promise, preparing.isFollowUp())) {
+                case FastPath.Accept step -> acceptInBatchOrAlone(step.proposal(), near);
+                case FastPath.Confirm step -> confirm(step.batch(), near, null);
+                default -> start();
+            }
+        }
+    }
+
+    private void acceptInBatchOrAlone(Proposal proposal, int near) {
         ballot = proposal.cell().version();
         int bytes = key.bytes().length + proposal.bytes();
         if (queue.size() == 1
+                && near == plan.self()
                 && plan.ring().version() >= ClusterVersion.V6
                 && plan.isWithinLocalRegion()
                 && !trace.needsAllSteps()
@@ -366,12 +392,12 @@ final class CasProposer implements PendingOperation {
             enter(batched);
             shared.batches().add(batched, bytes);
         } else {
-            accept(proposal);
+            accept(proposal, near);
         }
     }
 
-    private void confirm(CasBatch batch, @Nullable PreparedBallot unused) {
-        CasRound round = newRound();
+    private void confirm(CasBatch batch, int near, @Nullable PreparedBallot unused) {
+        CasRound round = newRound(near);
         if (tryStart(new Confirming(round, batch))) {
             round.confirm(trace, new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key), batch.current());
             if (unused != null) {
@@ -431,7 +457,8 @@ final class CasProposer implements PendingOperation {
         @Override
         public void resume(PeerRequest.Store request, int holders, long sentNanos) {
             if (state == this) {
-                CasRound round = new CasRound(context, batchedPlan, level, batchedPlan.all(), sentNanos);
+                CasRound round =
+                        new CasRound(context, batchedPlan, level, batchedPlan.all(), batchedPlan.self(), sentNanos);
                 round.sentInBatch(request, holders);
                 awaitReplies(new Accepting(round, proposal), request.id());
                 if (holders != 0) {
@@ -451,10 +478,10 @@ final class CasProposer implements PendingOperation {
 
     // ---- rounds
 
-    private CasRound newRound() {
+    private CasRound newRound(int near) {
         // The round must not overtake batched reads and writes.
         shared.batches().send();
-        return new CasRound(context, plan, level, context.plans().alive(plan), context.now());
+        return new CasRound(context, plan, level, context.plans().alive(plan), near, context.now());
     }
 
     /** Enters a round, and returns true, if enough replicas are alive. Otherwise waits for them or fails. */
@@ -500,7 +527,7 @@ final class CasProposer implements PendingOperation {
     private void send(CasRound round, PeerRequest request) {
         round.sendToPeers(trace, request);
         // The local replica comes last: it may reply synchronously, which may end this round or start the next.
-        round.sendToSelf(trace);
+        round.sendToNear(trace);
     }
 
     @Override
@@ -510,8 +537,10 @@ final class CasProposer implements PendingOperation {
             if (reply instanceof PeerReply.Promised promise && timer.allowFor(promise.cell())) {
                 timer.startRound(deadlineNanos, () -> onRoundTimeout(round));
             }
-            if (round.canAcceptLocally()) {
-                round.sendToSelf(trace);
+            if (current instanceof PreparingNear preparing) {
+                onNearReply(preparing, index, reply);
+            } else if (round.canNearAccept()) {
+                round.sendToNear(trace);
             } else {
                 advance(current);
             }
@@ -539,6 +568,7 @@ final class CasProposer implements PendingOperation {
         switch (current) {
             case Confirming confirming ->
                 complete(confirming.batch().operations(), confirming.batch().current(), holders, elapsedNanos);
+            case PreparingNear ignored -> throw new IllegalStateException("one promise was counted as a majority");
             case Preparing preparing -> {
                 context.times().recordRoundTrip(elapsedNanos);
                 onMajorityPromised(preparing);
@@ -658,7 +688,7 @@ final class CasProposer implements PendingOperation {
     // ---- prepare phase
 
     private void prepare(@Nullable Version priority, boolean isFollowUp) {
-        CasRound round = newRound();
+        CasRound round = newRound(plan.self());
         ballot = context.hybridClock().stamp();
         if (!tryStart(new Preparing(round, isFollowUp))) {
             return;
@@ -761,7 +791,7 @@ final class CasProposer implements PendingOperation {
                 && round.canSkipAccept(current)) {
             completeReadOnly(round, batch);
         } else {
-            accept(batch.propose(doubts.ancestorsToSend(round), null, preparing.isFollowUp()));
+            accept(batch.propose(doubts.ancestorsToSend(round), null, preparing.isFollowUp()), plan.self());
         }
     }
 
@@ -790,15 +820,17 @@ final class CasProposer implements PendingOperation {
 
     // ---- accept phase
 
-    private void accept(Proposal proposal) {
+    private void accept(Proposal proposal, int near) {
         ballot = proposal.cell().version();
         timer.allowFor(proposal.cell());
-        CasRound round = newRound();
+        CasRound round = newRound(near);
         if (!tryStart(new Accepting(round, proposal))) {
             return;
         }
         PeerRequest request = proposal.request(id, plan, deadlineNanos, key);
-        if (proposal.basis() != null) {
+        if (near != plan.self()) {
+            round.sendToPeers(trace, request);
+        } else if (proposal.basis() != null) {
             sendConditionally(round, request);
         } else if (round.isLastPair()) {
             sendToPeerFirst(round, request);

@@ -41,8 +41,12 @@ final class CasRound {
     private final int learners;
 
     private final int alive;
+
+    /** The replica that gets the request separately: the local one, or the near replica of {@link FastPath}; or 0. */
+    private final int near;
+
     private @Nullable PeerRequest request;
-    /** The digest that confirms the local cell; used only with a digest request. */
+    /** The digest that confirms the near replica's cell; used only with a digest request. */
     private @Nullable Digest expected;
 
     private int contacted;
@@ -61,8 +65,9 @@ final class CasRound {
      * Creates a Paxos phase, without sending its request.
      *
      * @param alive the replicas that are alive
+     * @param nearIndex the index of the replica for {@link #sendToNear}, or -1 for none
      */
-    CasRound(CallContext context, ReplicaPlan plan, Consistency level, int alive, long startedNanos) {
+    CasRound(CallContext context, ReplicaPlan plan, Consistency level, int alive, int nearIndex, long startedNanos) {
         this.context = context;
         this.plan = plan;
         this.rule = plan.rule(level);
@@ -72,6 +77,7 @@ final class CasRound {
         this.startedNanos = startedNanos;
 
         this.alive = alive & ~learners;
+        this.near = nearIndex < 0 ? 0 : alive & (1 << nearIndex);
     }
 
     ReplicaPlan plan() {
@@ -143,34 +149,38 @@ final class CasRound {
         return (contacted & ~replied) != 0;
     }
 
-    /** Sends this round's request to the other live acceptors. */
+    /** Sends this round's request to the live acceptors other than the near replica. */
     void sendToPeers(TraceRecorder trace, PeerRequest sent) {
         request = sent;
-        contacted = alive & ~plan.localMask();
+        contacted = alive & ~near;
         for (int left = contacted; left != 0; left &= left - 1) {
             context.requests().send(trace, plan, Integer.numberOfTrailingZeros(left), sent, trace.reason());
         }
     }
 
-    /** Sends the request to the local replica, if any, which may reply before this method returns. */
-    void sendToSelf(TraceRecorder trace) {
-        if (plan.self() >= 0) {
-            contacted |= plan.localMask();
-            PeerRequest local = request instanceof PeerRequest.Accept accept
+    /** Sends the request to the near replica, if any. The local one may reply before this method returns. */
+    void sendToNear(TraceRecorder trace) {
+        if (near != 0) {
+            contacted |= near;
+            PeerRequest sent = request instanceof PeerRequest.Accept accept
                     ? accept.unconditional()
                     : Objects.requireNonNull(request);
-            context.requests().send(trace, plan, plan.self(), local, trace.reason());
+            context.requests().send(trace, plan, Integer.numberOfTrailingZeros(near), sent, trace.reason());
         }
     }
 
+    /** Asks only the near replica for a promise. */
+    void prepareNear(TraceRecorder trace, PeerRequest.Prepare prepare) {
+        request = prepare;
+        sendToNear(trace);
+    }
+
     /**
-     * Returns whether a peer has accepted a proposal that the local replica has not received yet. Until a peer does, a
+     * Returns whether a peer has accepted a proposal that the near replica has not received yet. Until a peer does, a
      * conditional proposal may be based on a stale cell, and must not be stored.
      */
-    boolean canAcceptLocally() {
-        return request instanceof PeerRequest.Accept
-                && responses.acknowledged() != 0
-                && (plan.localMask() & ~contacted) != 0;
+    boolean canNearAccept() {
+        return request instanceof PeerRequest.Accept && responses.acknowledged() != 0 && (near & ~contacted) != 0;
     }
 
     /** Returns whether this round has sent a conditional accept request. */
@@ -178,10 +188,10 @@ final class CasRound {
         return request instanceof PeerRequest.Accept accept && accept.basis() != null;
     }
 
-    /** Asks the peers whether they hold the same settled cell as the local replica. */
-    void confirm(TraceRecorder trace, PeerRequest.ReadDigest read, @Nullable Cell local) {
-        expected = local == null ? null : Digest.of(local);
-        responses.acknowledge(plan.self());
+    /** Asks the peers whether they hold the same settled cell as the near replica. */
+    void confirm(TraceRecorder trace, PeerRequest.ReadDigest read, @Nullable Cell cell) {
+        expected = cell == null ? null : Digest.of(cell);
+        BatchMasks.forEach(near, responses::acknowledge);
         sendToPeers(trace, read);
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.quorum.paxos;
 
 import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
@@ -12,8 +13,9 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the queued operations of one key without a prepare phase (decision 0058). With up to three
- * replicas, the local replica and any peer form a majority, so one round trip can check that the local cell was current.
+ * Applies the queued operations of one key to the cell of the <i>near replica</i>, which is this node or a replica in
+ * its zone (decision 0058). With up to three replicas, that replica and any other form a majority, so one round trip
+ * between zones can check that the cell was current. A local cell that is in memory needs no prepare request.
  *
  * <p>Puts and deletes need only an upper bound of its version, so no replica reads an old cell from disk. A bound ends
  * the ancestry like a plain write. That is safe at any age, and the ages below only keep outcomes from being unknown.
@@ -26,13 +28,16 @@ final class FastPath {
     /** Age below which a cell is worth reading from disk, because an operation may still search for it. */
     private static final long MAX_READ_AGE_MILLIS = 2_000;
 
+    /** Age below which a cell that this node has written shows that the key is busy. */
+    private static final long MAX_BUSY_AGE_MILLIS = 50;
+
     /** The next step of a proposer. */
     sealed interface Step {}
 
-    /** Read the local cell from disk, and try again. */
-    record Load() implements Step {}
+    /** Ask only the near replica, which has this index, for its promise and its cell. */
+    record PrepareNear(int index) implements Step {}
 
-    /** Send a proposal whose ballot the local replica has promised. */
+    /** Send a proposal whose ballot the near replica has promised. */
     record Accept(Proposal proposal) implements Step {}
 
     /** Check that a peer has the cell to which these operations were applied. They change nothing. */
@@ -41,17 +46,10 @@ final class FastPath {
     /** Run both phases. */
     record Prepare() implements Step {}
 
-    /** How far the current batch has tried this path. */
-    private enum Progress {
-        UNTRIED,
-        LOADED,
-        TRIED
-    }
-
     private final CallContext context;
     private final Key key;
     private final CasQueue queue;
-    private Progress progress = Progress.UNTRIED;
+    private boolean isTried;
 
     FastPath(CallContext context, Key key, CasQueue queue) {
         this.context = context;
@@ -61,55 +59,104 @@ final class FastPath {
 
     /** Allows another attempt, after a batch has completed. */
     void reset() {
-        progress = Progress.UNTRIED;
+        isTried = false;
     }
 
     /** Returns a proposal under a ballot that a majority has already promised, or null if it cannot be used. */
     @Nullable
     Proposal propose(PreparedBallot prepared) {
         Version ballot = prepared.next();
-        CasBatch batch = ballot != null && queue.canUse(ballot) ? apply(prepared.cell(), ballot) : null;
+        CasBatch batch = ballot != null && queue.canUse(ballot) && includesNone(prepared.cell())
+                ? apply(prepared.cell(), ballot)
+                : null;
         return batch == null || !batch.isChanged() ? null : batch.propose(version -> null, null, prepared.isBusy());
     }
 
     /**
-     * Applies the operations to the local replica's cell, at most once per batch.
+     * Returns the first step of a round. Each batch tries this path only once.
      *
      * @param isFollowUp see {@link Proposal#isFollowUp}
      */
     Step next(ReplicaPlan plan, Consistency level, boolean isFollowUp) {
-        if (progress == Progress.TRIED || plan.self() < 0 || !isPossibleOnReplicas(plan, level)) {
+        if (isTried || !isPossibleOnReplicas(plan, level)) {
             return new Prepare();
         }
-        boolean isBlind = queue.hasOnlyWrites() && plan.ring().version() >= ClusterVersion.V6;
-        ReadOutcome.Found local = isBlind ? basisOfWrite() : context.replica().readFromMemory(key, true);
-        if (local == null && isBlind && progress == Progress.UNTRIED) {
-            progress = Progress.LOADED;
-            return new Load();
+        isTried = true;
+        ReadOutcome.Found local = null;
+        if (plan.self() >= 0) {
+            local = isBlind(plan) ? basisOfWrite() : context.replica().readFromMemory(key, true);
         }
-        progress = Progress.TRIED;
         if (local == null) {
+            // A read runs through Paxos because the replicas disagree, so a confirmation would probably fail.
+            int near = queue.all().getFirst().isRead() ? -1 : context.plans().nearReplica(plan);
+            return near >= 0 && plan.size() > 1 && plan.ring().version() >= ClusterVersion.V6
+                    ? new PrepareNear(near)
+                    : new Prepare();
+        }
+        Cell cell = local.cell();
+        if (!includesNone(cell)) {
             return new Prepare();
         }
-        Version ballot = context.hybridClock().stamp();
-        if (!isBlind && Cell.expiresBetween(local.cell(), context.wallMillis(), ballot.wallMillis())) {
+        Step step = stepFrom(plan, cell, context.hybridClock().stamp(), isFollowUp);
+        boolean isAllowed = step instanceof Accept accept
+                ? context.replica()
+                        .tryPromise(
+                                key,
+                                accept.proposal().ancestry().getFirst(),
+                                context.calls().nextId())
+                : context.replica().isSettled(key, cell);
+        return isAllowed ? step : new Prepare();
+    }
+
+    /** Returns the step after the near replica has promised a ballot, and has searched for all operations' ids. */
+    Step afterPromise(ReplicaPlan plan, Version ballot, PeerReply.Promised promise, boolean isFollowUp) {
+        if (!promise.applied().isEmpty() || !promise.forgotten().isEmpty()) {
+            return new Prepare();
+        }
+        Cell cell = promise.cell();
+        // The near replica stores each cell last, so without a prepared ballot a busy key would wait for two fsyncs.
+        boolean isBusy = cell != null
+                && !isBlind(plan)
+                && cell.version().node().equals(ballot.node())
+                && ballot.wallMillis() - cell.version().wallMillis() < MAX_BUSY_AGE_MILLIS;
+        Step step = stepFrom(plan, cell, ballot, isFollowUp || isBusy);
+        if (step instanceof Accept accept && plan.self() >= 0) {
+            context.replica().recordLinks(key, accept.proposal().ancestry());
+        }
+        return step instanceof Confirm && !promise.settled() ? new Prepare() : step;
+    }
+
+    /** Applies the operations. The caller may confirm only a settled cell, and propose only under a promised ballot. */
+    private Step stepFrom(ReplicaPlan plan, @Nullable Cell cell, Version ballot, boolean isFollowUp) {
+        if (!isBlind(plan) && Cell.expiresBetween(cell, context.wallMillis(), ballot.wallMillis())) {
             // Peers would conclude from the ballot that the operations have seen the value as expired.
             return new Prepare();
         }
-        CasBatch batch = apply(local.cell(), ballot);
+        CasBatch batch = apply(cell, ballot);
         if (batch == null || batch.isEmpty() || batch.hasUnrecordedIds()) {
             return new Prepare();
         }
-        if (batch.isChanged()) {
-            return promise(batch, plan, isFollowUp || queue.size() > 1);
+        if (!batch.isChanged()) {
+            return !isBlind(plan) && plan.size() > 1 && canConfirm(batch) ? new Confirm(batch) : new Prepare();
         }
-        return !isBlind && plan.size() > 1 && canConfirm(batch) ? new Confirm(batch) : new Prepare();
+        Digest basis = cell == null ? Digest.ABSENT : Digest.of(cell);
+        // A sole replica is a majority. With more, a majority normally knows the link of any stored cell.
+        return new Accept(
+                batch.propose(version -> null, plan.size() == 1 ? null : basis, isFollowUp || queue.size() > 1));
     }
 
-    /** Applies the operations to a cell that may be stale. Returns null if it may already include one of them. */
+    private boolean isBlind(ReplicaPlan plan) {
+        return queue.hasOnlyWrites() && plan.ring().version() >= ClusterVersion.V6;
+    }
+
+    /** Returns whether this node's records prove that a cell includes none of the operations. */
+    private boolean includesNone(@Nullable Cell cell) {
+        return context.replica().includesNone(key, cell, queue.ids());
+    }
+
+    /** Applies the operations to a cell that may be stale. Returns null if the ballot is too low to replace it. */
     private @Nullable CasBatch apply(@Nullable Cell current, Version ballot) {
-        if ((current != null && !ballot.isAfter(current.version()))
-                || !context.replica().includesNone(key, current, queue.ids())) {
+        if (current != null && !ballot.isAfter(current.version())) {
             return null;
         }
         CasBatch batch = new CasBatch(context, queue, current, ballot);
@@ -117,21 +164,10 @@ final class FastPath {
         return batch;
     }
 
-    private Step promise(CasBatch batch, ReplicaPlan plan, boolean isFollowUp) {
-        Cell local = batch.current();
-        Digest basis = local == null ? Digest.ABSENT : Digest.of(local);
-        // A sole replica is a majority. With more, a majority already knows the link of any stored cell.
-        Proposal proposal = batch.propose(version -> null, plan.size() == 1 ? null : basis, isFollowUp);
-        boolean isPromised = context.replica()
-                .tryPromise(key, proposal.ancestry().getFirst(), context.calls().nextId());
-        return isPromised ? new Accept(proposal) : new Prepare();
-    }
-
     /** Returns whether a batch that changes nothing can complete in the same way as a SERIAL read, without a promise. */
     private boolean canConfirm(CasBatch batch) {
         return !batch.hasIds()
                 && !batch.hasFence()
-                && context.replica().isSettled(key, batch.current())
                 && !context.limits().expiredWithinClockSkew(batch.current(), context.wallMillis());
     }
 

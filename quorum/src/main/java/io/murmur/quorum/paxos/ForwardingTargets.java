@@ -6,9 +6,6 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.OperationIds;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,11 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardingTargets {
 
-    /** Time for which a node that has not completed a forwarded operation gets no others. */
-    private static final long AVOID_NANOS = Duration.ofSeconds(1).toNanos();
-
     private final CallContext context;
-    private final Map<NodeId, Long> avoidedUntilNanos = new HashMap<>();
 
     ForwardingTargets(CallContext context) {
         this.context = context;
@@ -44,23 +37,13 @@ final class ForwardingTargets {
                 || !context.plans().isAvailable(plan, level)) {
             return null;
         }
-        avoidedUntilNanos.values().removeIf(untilNanos -> context.now() - untilNanos >= 0);
-        for (int left = candidates; left != 0; left &= left - 1) {
-            NodeId node = plan.node(Integer.numberOfTrailingZeros(left));
-            if (context.plans().isAlive(node) && !avoidedUntilNanos.containsKey(node)) {
-                return node;
-            }
-        }
-        return null;
+        int index = context.plans().firstResponsive(plan, candidates);
+        return index < 0 ? null : plan.node(index);
     }
 
     /** A forwarded write gets an id, and a new owner may lack the links that the search for it needs. */
     private boolean hasRingChangedRecently() {
         long ageMillis = context.wallMillis() - context.plans().lastRingChangeMillis();
         return ageMillis <= context.hybridClock().maxSkewMillis() + OperationIds.MAX_BALLOT_LAG_MILLIS;
-    }
-
-    void recordFailure(NodeId node) {
-        avoidedUntilNanos.put(node, context.now() + AVOID_NANOS);
     }
 }

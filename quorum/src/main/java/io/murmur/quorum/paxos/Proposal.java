@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operations the operations that complete when a majority has accepted it
  * @param ancestry see {@link PeerRequest.Accept#links}
- * @param basis the condition, if only the local replica has promised the ballot; otherwise null
+ * @param basis the condition, if only the near replica has promised the ballot; otherwise null
  * @param next the ballot to promise together with this cell, or null
- * @param isInOneTrip whether it needed no separate prepare phase
+ * @param isInOneTrip whether it needed no prepare phase on a majority
  * @param isFollowUp whether this shard has recently run another atomic operation on the key
  */
 record Proposal(

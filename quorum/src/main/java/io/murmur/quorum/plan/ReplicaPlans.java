@@ -28,9 +28,13 @@ public final class ReplicaPlans {
     /** Interval at which a request with too few live replicas checks again. */
     private static final Duration LIVENESS_POLL_INTERVAL = Duration.ofMillis(10);
 
+    /** Time for which operations do not depend on a node that has failed to serve one in time. */
+    private static final long AVOID_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final QuorumEnvironment environment;
     private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
+    private final Map<NodeId, Long> avoidedUntilNanos = new HashMap<>();
     private int rankings;
     private long lastRingChangeMillis;
     private volatile @Nullable Long lastIsolationNanos;
@@ -213,6 +217,31 @@ public final class ReplicaPlans {
 
     public boolean isAlive(NodeId node) {
         return node.equals(environment.self()) || environment.liveness().isAlive(node);
+    }
+
+    /**
+     * Returns the index of the <i>near replica</i> (decision 0058): this node if it is a replica, or else a replica in
+     * its zone. Returns -1 if none of these is {@linkplain #firstResponsive responsive}.
+     */
+    public int nearReplica(ReplicaPlan plan) {
+        return firstResponsive(plan, plan.self() < 0 ? plan.localZone() : plan.localMask());
+    }
+
+    /** Returns the index of the first replica in a bit mask that is alive and not {@linkplain #avoid avoided}, or -1. */
+    public int firstResponsive(ReplicaPlan plan, int candidates) {
+        avoidedUntilNanos.values().removeIf(untilNanos -> environment.clock().monotonicNanos() - untilNanos >= 0);
+        for (int left = candidates; left != 0; left &= left - 1) {
+            int index = Integer.numberOfTrailingZeros(left);
+            if (isAlive(plan.node(index)) && !avoidedUntilNanos.containsKey(plan.node(index))) {
+                return index;
+            }
+        }
+        return -1;
+    }
+
+    /** Excludes a slow or failing node from {@link #firstResponsive} for one second. */
+    public void avoid(NodeId node) {
+        avoidedUntilNanos.put(node, environment.clock().monotonicNanos() + AVOID_NANOS);
     }
 
     /**

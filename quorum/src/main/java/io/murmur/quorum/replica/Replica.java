@@ -481,13 +481,6 @@ public final class Replica {
         return locks.hasWaitingWrite(key) || heldKeys.hasWaiting(key) ? null : storage.highestVersion(key);
     }
 
-    /**
-     * Waits for the pending writes of a key, reads it into the row cache, and then runs a task, even after an error.
-     */
-    public void load(Key key, Runnable task) {
-        read(key, false, outcome -> task.run());
-    }
-
     /** Returns whether the ancestry that this replica knows proves that a cell includes none of these operations. */
     public boolean includesNone(Key key, @Nullable Cell cell, List<Version> operationIds) {
         return cell == null || operationIds.isEmpty() || acceptor.includesNone(key, cell.version(), operationIds);
@@ -532,7 +525,7 @@ public final class Replica {
         return ring.current().version() < ClusterVersion.V6 && acceptor.repeatsOperation(key, proposal);
     }
 
-    /** Runs both Paxos phases for a proposal whose sender forms a majority with this replica (decision 0058). */
+    /** Runs both Paxos phases for a proposal that another replica has promised (decision 0058). */
     private void acceptConditionally(
             NodeId from,
             PeerRequest.Accept accept,

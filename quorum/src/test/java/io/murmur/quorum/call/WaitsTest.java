@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Plants each cause of slowness, and finds its time in the matching part of the request's times. */
 class WaitsTest {
 
-    private ShardTestBench bench = new ShardTestBench().warmUp();
+    private ShardTestBench bench = new ShardTestBench().warmUp().withoutNearReplica();
 
     private void advance(int millis) {
         bench.advance(Duration.ofMillis(millis));

@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CasProposerTest {
 
     private final List<CasOutcome<String>> outcomes = new ArrayList<>();
-    private ShardTestBench bench = new ShardTestBench();
+    private ShardTestBench bench = new ShardTestBench().withoutNearReplica();
 
     /** Appends to the value atomically. The operation's result is the previous value. */
     private void append(String letters) {
@@ -193,7 +193,8 @@ class CasProposerTest {
 
     /** Appends like a Redis client: with a long deadline and no operation id to deduplicate retries. */
     private void appendWithLongDeadline(String letters) {
-        bench = new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)));
+        bench = new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)))
+                .withoutNearReplica();
         bench.shard.update(
                 KEY,
                 bench.nanos() + Duration.ofSeconds(20).toNanos(),
@@ -604,7 +605,9 @@ class CasProposerTest {
     @Test
     void rejectsOversizedResult() {
         bench = new ShardTestBench(
-                Layouts.ring(3), settings -> ShardTestBench.withBounds(settings, new Limits(100, 3), 100, 1_000));
+                        Layouts.ring(3),
+                        settings -> ShardTestBench.withBounds(settings, new Limits(100, 3), 100, 1_000))
+                .withoutNearReplica();
         append("abcd");
         promise(SECOND, null);
 

@@ -369,7 +369,7 @@ class ClientOperationTest {
 
     @Test
     void doesNotUsePreparedBallotAfterPlainWrite() {
-        ShardTestBench three = new ShardTestBench(Layouts.ring(3));
+        ShardTestBench three = new ShardTestBench(Layouts.ring(3)).withoutNearReplica();
         for (int change = 0; change < 2; change++) {
             increment(three);
             three.respond(SECOND, null);

@@ -20,9 +20,16 @@ import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
+import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
+import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.protocol.AtomicOperation;
+import io.murmur.protocol.ClientRequest;
+import io.murmur.protocol.Failure;
+import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import java.time.Duration;
@@ -31,6 +38,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FastPathTest {
 
     private static final Cell.Live LOCAL = live(WALL_MILLIS - 9, "local");
+    private static final NodeId NEAR = Layouts.node(4);
     private static final Version NEWER = version(WALL_MILLIS - 5, THIRD);
 
     private final List<CasOutcome<String>> outcomes = new ArrayList<>();
@@ -49,6 +58,13 @@ class FastPathTest {
         warm.storage.isInMemory = true;
         warm.storage.held.put(KEY, LOCAL);
         return warm;
+    }
+
+    /** Switches to a node that is not a replica, and shares its zone with {@link #NEAR}. */
+    private void useNearReplica() {
+        List<Member> members = new ArrayList<>(Layouts.members(4));
+        members.set(0, new Member(ShardTestBench.SELF, "n1", "host", 7000, "region-0", "zone-4", 1));
+        bench = new ShardTestBench(Layouts.owning(1, members, Layouts.nodes(2, 3, 4)));
     }
 
     private void write() {
@@ -262,6 +278,124 @@ class FastPathTest {
         bench.storage.held.put(
                 KEY, new Cell.Live(LOCAL.version(), WALL_MILLIS - 1, TypedValue.string(bytes("expired"))));
         read();
+        assertPreparing();
+    }
+
+    @Test
+    void keyOnDiskNeedsOnlyTheLocalPromise() {
+        bench.storage.isInMemory = false;
+        bench.storage.isSlow = true;
+        write();
+        assertThat(bench.sent).isEmpty();
+
+        bench.storage.catchUp();
+        bench.advance(Duration.ZERO);
+
+        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+        assertThat(bench.sent).hasSize(2);
+        assertThat(bench.storage.writes).isZero();
+    }
+
+    @Test
+    void nearReplicaAcceptsAfterAPeerAndWithoutCondition() {
+        useNearReplica();
+        write();
+        bench.respond(NEAR, LOCAL);
+        assertThat(accept().basis()).isEqualTo(Digest.of(LOCAL));
+        assertThat(bench.sentTo(NEAR, Accept.class)).isEmpty();
+
+        bench.acknowledge(SECOND);
+        assertThat(outcomes).isEmpty();
+        bench.acknowledge(NEAR);
+
+        assertThat(bench.lastTo(NEAR, Accept.class)).isEqualTo(accept().unconditional());
+        assertThat(outcomes).singleElement().isInstanceOf(CasOutcome.Done.class);
+        assertThat(bench.sent).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 9, true", "1, 50, false", "2, 9, false"})
+    void preparesNextBallotOnlyAfterOwnRecentChange(int writer, int ageMillis, boolean isPrepared) {
+        useNearReplica();
+        write();
+
+        bench.respond(NEAR, new Cell.Tombstone(version(WALL_MILLIS - ageMillis, Layouts.node(writer))));
+
+        assertThat(accept().next() != null).isEqualTo(isPrepared);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void confirmsOnlyCellThatIsSettledOnTheNearReplica(boolean isSettled) {
+        useNearReplica();
+        read();
+
+        bench.receive(
+                NEAR, new PeerReply.Promised(bench.lastTo(NEAR, Prepare.class).id(), 1, LOCAL, isSettled, List.of()));
+
+        assertThat(bench.lastTo(SECOND, PeerRequest.class)).isInstanceOf(isSettled ? ReadDigest.class : Prepare.class);
+        assertThat(bench.sentTo(NEAR, ReadDigest.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void proposesOnlyIfNearReplicaExcludesAnEarlierAttempt(boolean isApplied, boolean isForgotten) {
+        useNearReplica();
+        IdempotencyKey origin = new IdempotencyKey(NEWER, bench.nanos(), false, 7);
+        bench.submit(new ClientRequest.AtomicUpdate(
+                1, 1, bench.inFiveSeconds(), KEY, new AtomicOperation.Replace(LOCAL.value(), 0), false, origin));
+        Prepare prepare = bench.lastTo(NEAR, Prepare.class);
+        assertThat(prepare.operations()).containsExactly(new IdempotencyKey(NEWER, bench.nanos(), true));
+
+        bench.receive(
+                NEAR,
+                new PeerReply.Promised(
+                        prepare.id(),
+                        1,
+                        LOCAL,
+                        true,
+                        List.of(),
+                        isApplied ? List.of(new PeerReply.AppliedOperation(NEWER, true, null)) : List.of(),
+                        isForgotten ? List.of(NEWER) : List.of(),
+                        PeerReply.History.NONE));
+
+        assertThat(bench.lastTo(SECOND, PeerRequest.class))
+                .isInstanceOf(isApplied || isForgotten ? Prepare.class : Accept.class);
+    }
+
+    @Test
+    void preparesIfNearReplicaRefuses() {
+        useNearReplica();
+        write();
+        bench.reject(NEAR, new Failure.Overloaded("there"));
+        assertPreparing();
+    }
+
+    @Test
+    void preparesIfNearReplicaIsDown() {
+        useNearReplica();
+        bench.dead.add(NEAR);
+        write();
+        assertPreparing();
+    }
+
+    @Test
+    void nonReplicaPreparesUnderClusterVersion5() {
+        useNearReplica();
+        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
+        write();
+        assertPreparing();
+    }
+
+    @Test
+    void ignoresPromiseOfNearReplicaAfterRingChange() {
+        useNearReplica();
+        write();
+        Prepare outdated = bench.lastTo(NEAR, Prepare.class);
+
+        bench.adopt(Layouts.atEpoch(2, bench.ring));
+        bench.respond(NEAR, outdated, LOCAL);
+
         assertPreparing();
     }
 

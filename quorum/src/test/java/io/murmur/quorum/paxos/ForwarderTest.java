@@ -200,7 +200,8 @@ class ForwarderTest {
         assertThat(bench.sent).hasSize(2);
         bench.advance(Duration.ofMillis(5));
         complete(requests.getFirst());
-        runBothPhases(List.of());
+        bench.respond(SECOND, null);
+        Layouts.nodes(3, 4).forEach(bench::acknowledge);
 
         assertThat(bench.proposedValue()).isEqualTo("3");
         assertThat(bench.replies).hasSize(3);

@@ -48,7 +48,7 @@ class IdempotentRetryTest {
     /** Long enough after startup that the replica's write history is complete. */
     private static final long NOW = WALL_MILLIS + 2_000;
 
-    private final ShardTestBench bench = new ShardTestBench();
+    private final ShardTestBench bench = new ShardTestBench().withoutNearReplica();
     private long lastId = 256;
 
     IdempotentRetryTest() {

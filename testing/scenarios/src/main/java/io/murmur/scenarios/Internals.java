@@ -12,6 +12,8 @@ import java.util.stream.Stream;
  */
 final class Internals {
 
+    static final Class<? extends PeerCalls.ReplyHandler> PROPOSER =
+            type("quorum.paxos.CasProposer").asSubclass(PeerCalls.ReplyHandler.class);
     static final Class<? extends PeerCalls.ReplyHandler> TRANSACTION =
             type("quorum.transaction.Transaction").asSubclass(PeerCalls.ReplyHandler.class);
 
@@ -25,6 +27,8 @@ final class Internals {
     static final PrivateField BYTES_IN_FLIGHT = field("quorum.transaction.Round", "bytesInFlight");
     static final PrivateField ROUND_TICKS = field("quorum.transaction.Round", "ticks");
     static final PrivateField BYTES_OF_KEY = field("quorum.transaction.Round$Votes", "bytes");
+    static final PrivateField OPERATION_QUEUE = field("quorum.paxos.CasProposer", "queue");
+    static final PrivateField LATE_ARRIVALS = field("quorum.paxos.CasQueue", "lateArrivals");
     static final PrivateField HYBRID_CLOCK = field("quorum.call.CallTimes", "hybridClock");
 
     static final PrivateField PEER_GATE = field("engine.Engine", "gate");

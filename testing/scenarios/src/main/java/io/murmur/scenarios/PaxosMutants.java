@@ -25,6 +25,9 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.plan.ReplicaPlan;
+import io.murmur.quorum.plan.ReplicaPlans;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -103,6 +106,45 @@ final class PaxosMutants {
     /** A write batch stores its conditional proposals locally without waiting for a peer to accept them. */
     static final Mutant STORE_UNCONFIRMED_BATCH =
             new Mutant("StaleCoordinatorTest#mutantAcquiresTakenLock", storingUnconfirmed(StoreWrites.class));
+
+    /** The replica in a proposer's zone stores a conditional proposal without waiting for a peer to accept it. */
+    static final Mutant STORE_ON_NEAR_REPLICA_FIRST =
+            new Mutant("NearReplicaTest#staleNearReplicaLosesNoIncrement", onNetwork((peer, message) -> {
+                if (message instanceof PeerRequest.Accept accept && accept.basis() != null) {
+                    ReplicaPlans plans = Mutations.contextOf(peer.process()).plans();
+                    ReplicaPlan plan = plans.plan(accept.key(), 3);
+                    int near = plans.nearReplica(plan);
+                    if (plan.self() < 0 && near >= 0) {
+                        peer.environment().network().send(plan.node(near), accept.unconditional());
+                    }
+                }
+                peer.send(message);
+            }));
+
+    /** A proposer reads the cell of the replica in its zone, but does not obtain the promise of its ballot. */
+    static final Mutant READ_NEAR_REPLICA_WITHOUT_PROMISE = new Mutant(
+            "NearReplicaTest#promiseExcludesLowerBallot",
+            onSent(
+                    PeerRequest.Prepare.class,
+                    it -> new PeerRequest.Prepare(
+                            it.id(),
+                            it.epoch(),
+                            it.deadlineNanos(),
+                            it.key(),
+                            it.ballot().later(-100),
+                            it.since())));
+
+    /** An operation uses a cell that the near replica has returned before the operation started. */
+    static final Mutant CONFIRM_LATE_OPERATION =
+            new Mutant("NearReplicaTest#lateOperationDoesNotUseEarlierPromise", new Mutation() {
+                @Override
+                void beforeChange(Key key, CallContext context) {
+                    Consumer<Object> forget =
+                            proposer -> Internals.LATE_ARRIVALS.set(Internals.OPERATION_QUEUE.get(proposer), Set.of());
+                    context.timers()
+                            .after(Duration.ZERO, () -> context.calls().forEach(Internals.PROPOSER, forget::accept));
+                }
+            });
 
     /** A peer that fails the condition of a proposal appears to hold a newer cell, and so gets no hint. */
     static final Mutant SKIP_HINT_AFTER_FAILED_CONDITION =

@@ -53,11 +53,11 @@ class ZoneTrafficTest {
         /** Overwrites 100 bytes. */
         SET(1, 510, 560, 560),
         /** Increments an existing counter. */
-        INCR(2, 400, 650, 650),
+        INCR(1, 400, 400, 400),
         /** Creates a key with 16 bytes. */
-        SET_NX(2, 380, 470, 470),
+        SET_NX(1, 380, 380, 380),
         /** Overwrites the only field of a hash. */
-        HSET(2, 460, 770, 770),
+        HSET(1, 460, 460, 460),
         /** Runs {@link #HSET}, {@link #INCR} and {@link #SET} on three keys. */
         MULTI(5, 6_650, 7_410, 7_860),
         /** Like {@link #MULTI}, and creates a hash at an undeclared key. */
@@ -65,9 +65,9 @@ class ZoneTrafficTest {
         /** Overwrites 20 values of 100 bytes. */
         MSET(5, 45_560, 47_740, 52_300),
         /** Sets the TTL of 10 kB. */
-        EXPIRE_10_KB(2, 21_370, 42_720, 42_720),
+        EXPIRE_10_KB(1, 21_370, 21_370, 21_370),
         /** Overwrites one short field in a hash of 2 kB. */
-        HSET_2_KB(2, 4_920, 9_690, 9_690),
+        HSET_2_KB(1, 4_920, 4_920, 4_920),
         /** Overwrites 10 kB of JSON with other JSON. All other values are incompressible. */
         SET_JSON(1, 21_250, 21_300, 21_300);
 
