@@ -37,6 +37,7 @@ import io.murmur.node.http.endpoints.NodeView;
 import io.murmur.node.http.endpoints.SlowRequestsQuery;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.PeerTraffic;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
 import io.murmur.node.pubsub.TopicConnection;
@@ -88,7 +89,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,7 +146,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final ShardLinks shardLinks = new ShardLinks();
     private final List<EventLoop> shardLoops = new ArrayList<>();
     private final Teardown teardown = new Teardown();
-    private final LongAdder droppedMessages = new LongAdder();
+    private final PeerTraffic peerTraffic = new PeerTraffic();
     private final AtomicBoolean stopping = new AtomicBoolean();
 
     /**
@@ -298,7 +298,7 @@ public final class Node implements NodeView, AutoCloseable {
             }
             control.start(
                     connectionSettings(),
-                    droppedMessages,
+                    peerTraffic,
                     server,
                     http.port(),
                     respPort(),
@@ -503,7 +503,7 @@ public final class Node implements NodeView, AutoCloseable {
                 self,
                 loop,
                 connectionSettings(),
-                droppedMessages,
+                peerTraffic,
                 node -> engine().isDown(node),
                 new PeerLinks.Listener() {
                     @Override
@@ -686,8 +686,8 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     @Override
-    public long droppedMessages() {
-        return droppedMessages.sum();
+    public PeerTraffic peerTraffic() {
+        return peerTraffic;
     }
 
     /**

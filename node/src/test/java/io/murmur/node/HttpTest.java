@@ -12,6 +12,8 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.SampleValues;
+import io.murmur.node.config.NodeConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -23,8 +25,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +124,23 @@ class HttpTest {
                         .as(each.getKey())
                         .isGreaterThan(before);
             }
+        }
+    }
+
+    @Test
+    void countsBytesSentToEachZone() throws Exception {
+        try (TestCluster cluster = TestCluster.started(folder, "a", "b");
+                RespClient redis = new RespClient(cluster.node("a").respPort())) {
+            String series = "murmur_zone_sent_bytes_total{zone=\"" + NodeConfiguration.DEFAULT_REGION + "/zone-%s\"}";
+            double before = value(metrics(cluster.node("a")), series.formatted("b"));
+
+            byte[] random = SampleValues.incompressible(new SplittableRandom(1), 100_000);
+            assertThat(redis.execute("SET", "key", HexFormat.of().formatHex(random)))
+                    .contains("OK");
+
+            Map<String, Double> after = metrics(cluster.node("a"));
+            assertThat(value(after, series.formatted("b"))).isGreaterThan(before + random.length);
+            assertThat(after).containsEntry(series.formatted("a"), 0.0);
         }
     }
 

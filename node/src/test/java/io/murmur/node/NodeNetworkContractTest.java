@@ -14,6 +14,7 @@ import io.murmur.model.ring.RingPlanner;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.net.DescriptorShares;
 import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.PeerTraffic;
 import io.murmur.node.net.Server;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -45,7 +46,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -132,7 +132,7 @@ class NodeNetworkContractTest extends NetworkContract {
                             clock,
                             PeerMessageCodec::new,
                             new WireWriter()),
-                    new LongAdder(),
+                    new PeerTraffic(),
                     node -> false,
                     new PeerLinks.Listener() {
                         @Override

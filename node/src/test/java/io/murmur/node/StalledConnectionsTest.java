@@ -94,7 +94,7 @@ class StalledConnectionsTest {
                 }
                 // Local overload is reported as storage-failed, because the peer may still have stored the value.
                 assertThat(outcomes).isSubsetOf("timeout", "overloaded", "unavailable", "storage-failed");
-                assertThat(node.droppedMessages())
+                assertThat(node.peerTraffic().droppedMessages())
                         .as("messages over the 4 MiB link limit")
                         .isPositive();
             }

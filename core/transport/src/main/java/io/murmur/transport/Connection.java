@@ -263,6 +263,11 @@ public final class Connection implements OutboundConnection {
         return ready && out != null && out.send(message);
     }
 
+    /** Returns the encoded size of the message that {@link #send} has just queued. */
+    public int lastMessageBytes() {
+        return outbox == null ? 0 : outbox.lastMessageBytes();
+    }
+
     /** Returns whether a message would be queued behind a large message with the same key. */
     public boolean wouldDelay(Message message) {
         return outbox != null && outbox.wouldDelay(message);

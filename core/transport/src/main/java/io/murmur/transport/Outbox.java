@@ -47,6 +47,7 @@ public final class Outbox {
 
     private long completedWrites;
     private long lastWrite;
+    private int lastMessageBytes;
 
     private final LargeMessageQueue largeMessages = new LargeMessageQueue();
 
@@ -83,6 +84,7 @@ public final class Outbox {
         }
         writer.clear();
         codec.write(message, writer);
+        lastMessageBytes = writer.length();
         boolean waits = LargeMessageQueue.isLarge(writer) || largeMessages.wouldDelay(message);
         if (waits && largeMessageBytes() > Math.max(LARGE_QUEUE_BYTES, maxWaitingBytes)) {
             writer.clear();
@@ -101,6 +103,10 @@ public final class Outbox {
         }
         scheduleFlush();
         return true;
+    }
+
+    int lastMessageBytes() {
+        return lastMessageBytes;
     }
 
     /** Returns whether a message would be queued behind a large message with the same key. */

@@ -21,6 +21,7 @@ import io.murmur.node.config.Release;
 import io.murmur.node.config.Setting;
 import io.murmur.node.net.ConnectionSnapshot;
 import io.murmur.node.net.PeerLinks;
+import io.murmur.node.net.PeerTraffic;
 import io.murmur.node.net.Server;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.IdentityClaim;
@@ -41,7 +42,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -134,7 +134,7 @@ public final class ControlLoop implements MembershipListener {
      */
     public void start(
             ConnectionSettings connectionSettings,
-            LongAdder dropped,
+            PeerTraffic traffic,
             Server inboundServer,
             int httpPort,
             int respPort,
@@ -154,7 +154,7 @@ public final class ControlLoop implements MembershipListener {
                     self,
                     loop,
                     connectionSettings,
-                    dropped,
+                    traffic,
                     node -> false,
                     new PeerLinks.Listener() {
                         @Override

@@ -54,7 +54,7 @@ public final class PeerLinks implements Network, Liveness {
     private final NodeId self;
     private final EventLoop loop;
     private final ConnectionSettings connectionSettings;
-    private final LongAdder dropped;
+    private final PeerTraffic traffic;
     private final Predicate<NodeId> isConvicted;
     private final Listener listener;
     private final InboundConnections inbound;
@@ -89,14 +89,14 @@ public final class PeerLinks implements Network, Liveness {
             NodeId self,
             EventLoop loop,
             ConnectionSettings connectionSettings,
-            LongAdder dropped,
+            PeerTraffic traffic,
             Predicate<NodeId> isConvicted,
             Listener listener,
             InboundConnections inbound) {
         this.self = self;
         this.loop = loop;
         this.connectionSettings = connectionSettings;
-        this.dropped = dropped;
+        this.traffic = traffic;
         this.isConvicted = isConvicted;
         this.listener = listener;
         this.inbound = inbound;
@@ -157,7 +157,7 @@ public final class PeerLinks implements Network, Liveness {
                 ? link.send(message)
                 : (canUseInboundConnection(message) && inbound.sendToPeer(to, message));
         if (!sent) {
-            dropped.increment();
+            traffic.countDropped();
             if (link != null
                     && link.isReady()
                     && message instanceof Message.Request request
@@ -206,6 +206,7 @@ public final class PeerLinks implements Network, Liveness {
 
         private boolean isSilent;
         private @Nullable NodeId peer;
+        private LongAdder sentBytes = new LongAdder();
         private String name = "";
         private long sinceNanos;
         private String lastLogged = "";
@@ -281,7 +282,9 @@ public final class PeerLinks implements Network, Liveness {
         }
 
         boolean send(Message message) {
-            return current.connection.send(message);
+            boolean isSent = current.connection.send(message);
+            sentBytes.add(isSent ? current.connection.lastMessageBytes() : 0);
+            return isSent;
         }
 
         void ready(LinkConnection source, Handshake.Welcome welcome) {
@@ -305,6 +308,7 @@ public final class PeerLinks implements Network, Liveness {
                 LOG.info("connected to {} at {} without TLS: {}", welcome.name(), address, plaintextReason);
             }
             peer = node;
+            sentBytes = traffic.bytesSentTo(node);
             name = welcome.name();
             sinceNanos = System.nanoTime();
             register(node);

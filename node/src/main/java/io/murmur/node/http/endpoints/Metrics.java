@@ -165,7 +165,7 @@ final class Metrics implements HttpEndpointGroup {
         scrape.counter(
                 "murmur_dropped_messages_total",
                 "Messages dropped because the peer was disconnected or congested.",
-                node.droppedMessages());
+                node.peerTraffic().droppedMessages());
         scrape.gauge(
                 "murmur_http_connections",
                 "Connections to the HTTP port.",
@@ -252,6 +252,14 @@ final class Metrics implements HttpEndpointGroup {
                 state -> endpoints.stream()
                         .filter(view -> ClusterJson.state(view).equals(state))
                         .count());
+        scrape.counter(
+                "murmur_zone_sent_bytes_total",
+                "Bytes of messages sent to other nodes, by their region/zone, without TLS, TCP and IP overhead.",
+                "zone",
+                node.peerTraffic()
+                        .sentBytesByZone(Lists.transform(
+                                endpoints, view -> view.state().attributes().member())),
+                Long::doubleValue);
         scrape.counter(
                 "murmur_strangers_refused_total",
                 "Handshakes rejected because the peer belongs to another cluster.",

@@ -14,6 +14,7 @@ import io.murmur.node.control.LoadMeter;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.HttpStatusException;
+import io.murmur.node.net.PeerTraffic;
 import io.murmur.node.net.Server;
 import io.murmur.node.net.ShardLinks;
 import io.murmur.redis.monitor.SlowLog;
@@ -87,8 +88,8 @@ public interface NodeView {
     /** Returns the shards' outgoing connections to other nodes. */
     ShardLinks shardLinks();
 
-    /** Returns the number of messages dropped because a peer was disconnected or congested. */
-    long droppedMessages();
+    /** Returns the counters of the messages for other nodes. */
+    PeerTraffic peerTraffic();
 
     /** Returns the HTTP server. */
     HttpServer http();
