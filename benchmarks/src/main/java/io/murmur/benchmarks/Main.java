@@ -14,6 +14,7 @@ import io.murmur.benchmarks.peers.CacheableCommand;
 import io.murmur.benchmarks.peers.PeersCommand;
 import io.murmur.benchmarks.peers.ScaleCommand;
 import io.murmur.benchmarks.rdb.RdbImportCommand;
+import io.murmur.benchmarks.zones.ZonesCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             CostCommand.class,
             TransactionsCommand.class,
+            ZonesCommand.class,
             ScansCommand.class,
             CollectionsCommand.class,
             PeersCommand.class,

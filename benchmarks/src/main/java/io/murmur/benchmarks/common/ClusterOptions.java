@@ -20,13 +20,19 @@ import redis.clients.jedis.JedisClientConfig;
 /** Command-line options that configure and start the node processes of a benchmark. */
 public final class ClusterOptions {
 
+    /** The number of zones, to which the nodes are assigned in turn. */
+    public static final int ZONES = 3;
+
     private static final int BASELINE_OFFSET = 100;
     private static final JedisClientConfig REDIS_CLIENT = DefaultJedisClientConfig.builder()
             .serverDefaultProtocol()
             .timeoutMillis(60_000)
             .build();
 
-    @Option(names = "--nodes", defaultValue = "3", description = "number of nodes (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--nodes",
+            defaultValue = "3",
+            description = "number of nodes, in three zones (default: ${DEFAULT-VALUE})")
     private int nodes;
 
     @Option(names = "--shards", description = "event loops per node (default: the node's default)")
@@ -67,7 +73,12 @@ public final class ClusterOptions {
 
     /** Starts the nodes with the launcher and waits until they are ready. They stop when this process exits. */
     public LocalCluster start() throws IOException, InterruptedException {
-        return start(Build.current().home(), data, basePort, jvmOptions);
+        return start(nodes, launchedFrom(Build.current().home(), jvmOptions));
+    }
+
+    /** Starts any number of nodes on the given hosts. */
+    public LocalCluster start(int size, LocalCluster.Hosts hosts) throws IOException, InterruptedException {
+        return start(size, hosts, data, basePort);
     }
 
     /** Starts the nodes of a build. Start the current build first, because that empties the data directory. */
@@ -76,7 +87,8 @@ public final class ClusterOptions {
             return start();
         }
         train(build.home());
-        return start(build.home(), data.resolve(build.name()), basePort + BASELINE_OFFSET, List.of());
+        return start(
+                nodes, launchedFrom(build.home(), List.of()), data.resolve(build.name()), basePort + BASELINE_OFFSET);
     }
 
     /** Adds node settings that {@code --set} can override. */
@@ -111,14 +123,15 @@ public final class ClusterOptions {
                         "MURMUR_JAVA_OPTIONS=" + inherited + " " + String.join(" ", jvmOptions),
                         home.resolve("murmur").toAbsolutePath().toString()));
                 line.addAll(command.subList(command.indexOf("node"), command.size()));
+                line.set(line.indexOf("--zone") + 1, "zone-" + LocalCluster.name(node % ZONES));
                 return line;
             }
         };
     }
 
-    private LocalCluster start(Path home, Path folder, int port, List<String> jvmOptions)
+    private LocalCluster start(int size, LocalCluster.Hosts hosts, Path folder, int port)
             throws IOException, InterruptedException {
-        if (nodes < 1 || (shards != null && shards < 1)) {
+        if (size < 1 || (shards != null && shards < 1)) {
             throw new IOException("--nodes and --shards must be at least 1");
         }
         List<String> flags = new ArrayList<>(List.of("--set", "caches=default:durability=" + durability));
@@ -126,8 +139,7 @@ public final class ClusterOptions {
             flags.addAll(List.of("--set", "shards=" + shards));
         }
         settings.forEach(setting -> flags.addAll(List.of("--set", setting)));
-        LocalCluster cluster =
-                new LocalCluster(folder, port, nodes, nodes, flags, List.of(), launchedFrom(home, jvmOptions));
+        LocalCluster cluster = new LocalCluster(folder, port, size, size, flags, List.of(), hosts);
 
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
         cluster.startEmpty();
@@ -143,6 +155,18 @@ public final class ClusterOptions {
                 shards == null ? "the default number of shards" : shards + " shard(s)",
                 durability,
                 settings.isEmpty() ? "" : ", " + String.join(", ", settings));
+    }
+
+    public int nodes() {
+        return nodes;
+    }
+
+    public int basePort() {
+        return basePort;
+    }
+
+    public List<String> jvmOptions() {
+        return jvmOptions;
     }
 
     /** Returns the data directory, which {@link #start()} empties. Other servers may use its subdirectories. */
