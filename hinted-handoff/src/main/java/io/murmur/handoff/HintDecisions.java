@@ -72,6 +72,7 @@ final class HintDecisions {
             case PeerReply.HintStored ignored -> DeliveryResult.REJECTED;
             case PeerReply.Promised ignored -> DeliveryResult.REJECTED;
             case PeerReply.Accepted ignored -> DeliveryResult.REJECTED;
+            case PeerReply.ParentMissing ignored -> DeliveryResult.REJECTED;
         };
     }
 

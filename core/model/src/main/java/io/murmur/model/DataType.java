@@ -30,8 +30,15 @@ public enum DataType {
             case SORTED_SET, PAGED_SORTED_SET -> SORTED_SET;
             case LIST, PAGED_LIST -> LIST;
             case STREAM -> STREAM;
-            case CACHED_MISS, LOAD_LEASE, PENDING_DELETION, TAG_ENVELOPE, LOCK, DECISION, EXPIRED_STUB, EVICTED ->
-                throw new IllegalStateException("unexpected internal value");
+            case CACHED_MISS,
+                    LOAD_LEASE,
+                    PENDING_DELETION,
+                    TAG_ENVELOPE,
+                    LOCK,
+                    DECISION,
+                    EXPIRED_STUB,
+                    EVICTED,
+                    DELTA -> throw new IllegalStateException("unexpected internal value");
         };
     }
 

@@ -61,7 +61,9 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         /** An {@linkplain Cell#evictionTombstoneExpiry eviction tombstone}. */
         EVICTED(18, Group.INTERNAL),
         /** A large string. */
-        PAGED_STRING(19, Group.ROOT);
+        PAGED_STRING(19, Group.ROOT),
+        /** A proposed value, encoded as a delta from the previous one. It occurs only in messages. */
+        DELTA(31, Group.INTERNAL);
 
         private static final @Nullable Kind[] BY_CODE = new @Nullable Kind[1 << KIND_BITS];
 

@@ -1,8 +1,10 @@
 package io.murmur.quorum.call;
 
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.quorum.plan.ReplicaPlan;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A plain write or a Paxos proposal in a {@link WriteBatch}. The batch calls exactly one of {@link #complete},
@@ -15,6 +17,11 @@ public interface BatchedWrite {
 
     /** Returns the request for the replicas. The local replica gets a conditional one after a peer has accepted it. */
     PeerRequest.Store request(long id);
+
+    /** Returns the parent cell of a proposal, or null if there is none. */
+    default @Nullable Cell parent() {
+        return null;
+    }
 
     /** Returns whether the write may still be sent; see {@link CallTimes#mayStart}. */
     boolean mayStart(long nowNanos);

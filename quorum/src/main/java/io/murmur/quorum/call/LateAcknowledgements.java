@@ -176,8 +176,12 @@ public final class LateAcknowledgements {
             if (replyId != id || (unacknowledged & bit) == 0) {
                 return;
             }
-            markReplied(bit);
+            if (!(reply instanceof PeerReply.ParentMissing)) {
+                markReplied(bit);
+            }
             switch (reply) {
+                // The cell is committed. Until a hint arrived, the replica would miss the parent of each further delta.
+                case PeerReply.ParentMissing ignored -> requests.repair(trace, plan, bit, id, cell, trace.reason());
                 case PeerReply.Refused refused -> {
                     if (QuorumFailures.shouldHint(refused.failure())) {
                         requests.storeHint(trace, plan, bit, cell);

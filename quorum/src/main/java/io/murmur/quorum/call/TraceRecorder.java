@@ -411,6 +411,8 @@ public final class TraceRecorder {
             case PeerReply.Promised ignored ->
                 completeStep(findOpenStep(node, Action.PREPARE), StepResponse.Plain.PROMISED);
             case PeerReply.Accepted ignored -> completeStep(findOpenStep(node, Action.ACCEPT), StepResponse.Plain.HELD);
+            case PeerReply.ParentMissing ignored ->
+                completeStep(findOpenStep(node, Action.ACCEPT), StepResponse.Plain.NOTHING);
             case PeerReply.BallotRejected ignored -> completeStep(findOpenStep(node, null), StepResponse.Plain.OUTBID);
             case PeerReply.DuplicateWrite ignored ->
                 completeStep(findOpenStep(node, writeStepType()), StepResponse.Plain.GREATER);

@@ -11,6 +11,7 @@ import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
+import io.murmur.quorum.common.Deltas;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.WriteAcknowledgements;
@@ -59,6 +60,9 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
         final BatchedWrite call;
         final PeerRequest.Store request;
 
+        /** The request as other nodes receive it, which may have a delta. */
+        final PeerRequest.Store remoteRequest;
+
         // Copied from the call, whose objects have left the CPU cache when the replies arrive.
         final ReplicaPlan plan;
         final QuorumRule rule;
@@ -72,6 +76,9 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
             this.call = call;
             this.request = call.request(id);
             this.plan = call.plan();
+            this.remoteRequest = request instanceof PeerRequest.Accept accept
+                    ? Deltas.encode(accept, call.parent(), plan.ring())
+                    : request;
             this.rule = plan.rule(call.level());
             this.waits = call.trace().callerWaits();
             this.startedNanos = call.trace().startedNanos();
@@ -187,7 +194,8 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
     private StoreWrites request(long writeMask, boolean isLocal) {
         List<PeerRequest.Store> requests = new ArrayList<>(Long.bitCount(writeMask));
         for (long left = writeMask; left != 0; left &= left - 1) {
-            PeerRequest.Store request = writes.get(Long.numberOfTrailingZeros(left)).request;
+            Write write = writes.get(Long.numberOfTrailingZeros(left));
+            PeerRequest.Store request = isLocal ? write.request : write.remoteRequest;
             requests.add(isLocal && request instanceof PeerRequest.Accept accept ? accept.unconditional() : request);
         }
         return new StoreWrites(id, context.environment().ring().current().epoch(), deadlineNanos, requests);

@@ -51,6 +51,8 @@ public enum QuorumCounter {
     CHANGES_IN_ONE_TRIP,
     /** Paxos prepare and accept requests whose ballot this shard's replica rejected. */
     BALLOTS_REJECTED,
+    /** Proposals for which this shard's replica requested the whole cell, because it lacked the parent of a delta. */
+    DELTA_MISSES,
     /** Successful transaction requests. */
     TRANSACTIONS,
     /** Failed transaction requests. */

@@ -317,7 +317,8 @@ final class CasBatch {
         Version replaced = current == null ? Version.ZERO : current.version();
         Invariants.check(ballot.isAfter(replaced), "ballot %s would replace the newer cell %s", ballot, replaced);
         Invariants.check(next == null || next.isAfter(ballot), "ballot %s is followed by ballot %s", ballot, next);
-        return new Proposal(cell, operations(), ancestry(cell, ancestors), basis, next, isSpeculative, isFollowUp);
+        return new Proposal(
+                cell, current, operations(), ancestry(cell, ancestors), basis, next, isSpeculative, isFollowUp);
     }
 
     /** Returns the unchanged value with the ballot as its version. */

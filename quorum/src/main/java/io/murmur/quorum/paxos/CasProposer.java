@@ -443,6 +443,11 @@ final class CasProposer implements PendingOperation {
         }
 
         @Override
+        public @Nullable Cell parent() {
+            return proposal.parent();
+        }
+
+        @Override
         public boolean mayStart(long nowNanos) {
             return call.mayStart(context.times(), nowNanos);
         }
@@ -532,7 +537,7 @@ final class CasProposer implements PendingOperation {
 
     @Override
     public void receive(long replyId, int index, PeerReply reply) {
-        if (replyId == id && state instanceof InRound current && current.round().recordReply(index, reply)) {
+        if (replyId == id && state instanceof InRound current && current.round().recordReply(trace, index, reply)) {
             CasRound round = current.round();
             if (reply instanceof PeerReply.Promised promise && timer.allowFor(promise.cell())) {
                 timer.startRound(deadlineNanos, () -> onRoundTimeout(round));
@@ -827,6 +832,7 @@ final class CasProposer implements PendingOperation {
         if (!tryStart(new Accepting(round, proposal))) {
             return;
         }
+        round.setParent(proposal.parent());
         PeerRequest request = proposal.request(id, plan, deadlineNanos, key);
         if (near != plan.self()) {
             round.sendToPeers(trace, request);

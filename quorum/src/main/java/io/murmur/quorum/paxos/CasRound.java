@@ -14,6 +14,7 @@ import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.BatchMasks;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.TraceRecorder;
+import io.murmur.quorum.common.Deltas;
 import io.murmur.quorum.common.QuorumFailures;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -46,6 +47,13 @@ final class CasRound {
     private final int near;
 
     private @Nullable PeerRequest request;
+
+    /** The parent of the proposed cell, or null if there is none. */
+    private @Nullable Cell parent;
+
+    /** The request as other nodes first receive it, which may have a delta. */
+    private @Nullable PeerRequest remoteRequest;
+
     /** The digest that confirms the near replica's cell; used only with a digest request. */
     private @Nullable Digest expected;
 
@@ -149,12 +157,18 @@ final class CasRound {
         return (contacted & ~replied) != 0;
     }
 
+    /** Lets the peers receive this round's proposal as a delta from a cell. */
+    void setParent(@Nullable Cell cell) {
+        parent = cell;
+    }
+
     /** Sends this round's request to the live acceptors other than the near replica. */
     void sendToPeers(TraceRecorder trace, PeerRequest sent) {
         request = sent;
+        remoteRequest = sent instanceof PeerRequest.Accept accept ? Deltas.encode(accept, parent, plan.ring()) : sent;
         contacted = alive & ~near;
         for (int left = contacted; left != 0; left &= left - 1) {
-            context.requests().send(trace, plan, Integer.numberOfTrailingZeros(left), sent, trace.reason());
+            send(trace, Integer.numberOfTrailingZeros(left), false);
         }
     }
 
@@ -162,11 +176,16 @@ final class CasRound {
     void sendToNear(TraceRecorder trace) {
         if (near != 0) {
             contacted |= near;
-            PeerRequest sent = request instanceof PeerRequest.Accept accept
-                    ? accept.unconditional()
-                    : Objects.requireNonNull(request);
-            context.requests().send(trace, plan, Integer.numberOfTrailingZeros(near), sent, trace.reason());
+            send(trace, Integer.numberOfTrailingZeros(near), near == plan.localMask());
         }
+    }
+
+    private void send(TraceRecorder trace, int index, boolean isWhole) {
+        PeerRequest sent = isWhole || remoteRequest == null ? Objects.requireNonNull(request) : remoteRequest;
+        if (near == (1 << index) && sent instanceof PeerRequest.Accept accept) {
+            sent = accept.unconditional();
+        }
+        context.requests().send(trace, plan, index, sent, trace.reason());
     }
 
     /** Asks only the near replica for a promise. */
@@ -195,8 +214,8 @@ final class CasRound {
         sendToPeers(trace, read);
     }
 
-    /** Records a reply. Returns false if it is a duplicate or does not belong to this phase. */
-    boolean recordReply(int index, PeerReply reply) {
+    /** Records a reply. Returns false if it is a duplicate, asks for the whole cell, or does not belong to this phase. */
+    boolean recordReply(TraceRecorder trace, int index, PeerReply reply) {
         int bit = 1 << index;
         if ((replied & bit) != 0) {
             return false;
@@ -236,6 +255,12 @@ final class CasRound {
                     return false;
                 }
                 responses.acknowledge(index);
+            }
+            case PeerReply.ParentMissing ignored -> {
+                if ((contacted & bit) != 0) {
+                    send(trace, index, true);
+                }
+                return false;
             }
             case PeerReply.HintStored ignored -> {
                 return false;

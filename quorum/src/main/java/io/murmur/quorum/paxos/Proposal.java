@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cell that the replicas are asked to accept. Its version is the ballot.
  *
+ * @param parent the cell to which the operations were applied, or null if the key had none
  * @param operations the operations that complete when a majority has accepted it
  * @param ancestry see {@link PeerRequest.Accept#links}
  * @param basis the condition, if only the near replica has promised the ballot; otherwise null
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Proposal(
         Cell cell,
+        @Nullable Cell parent,
         List<Applied<?>> operations,
         List<ProposalRecord> ancestry,
         @Nullable Digest basis,

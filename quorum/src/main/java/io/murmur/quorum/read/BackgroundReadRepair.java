@@ -85,6 +85,7 @@ final class BackgroundReadRepair implements PendingOperation {
             case PeerReply.HintStored ignored -> {}
             case PeerReply.Promised ignored -> {}
             case PeerReply.Accepted ignored -> {}
+            case PeerReply.ParentMissing ignored -> {}
             case PeerReply.BallotRejected ignored -> {}
             case PeerReply.DuplicateWrite ignored -> {}
         }

@@ -277,6 +277,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
             case PeerReply.HintStored ignored -> {}
             case PeerReply.Promised ignored -> {}
             case PeerReply.Accepted ignored -> {}
+            case PeerReply.ParentMissing ignored -> {}
             case PeerReply.BallotRejected ignored -> {}
             case PeerReply.DuplicateWrite ignored -> {}
         }

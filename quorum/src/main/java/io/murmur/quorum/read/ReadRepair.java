@@ -197,6 +197,7 @@ final class ReadRepair implements PendingOperation {
             case PeerReply.HintStored ignored -> {}
             case PeerReply.Promised ignored -> {}
             case PeerReply.Accepted ignored -> {}
+            case PeerReply.ParentMissing ignored -> {}
         }
         advance();
     }

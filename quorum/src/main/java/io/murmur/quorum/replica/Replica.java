@@ -71,6 +71,7 @@ public final class Replica {
     private final ParkedRequests parked;
     private final CasAcceptor acceptor;
     private final KeyLocks locks;
+    private final DeltaParents parents;
     private final HeldKeys heldKeys = new HeldKeys();
     private final PromiseBound promiseBound;
     private final RecentWrites recentWrites;
@@ -100,6 +101,7 @@ public final class Replica {
         this.hybridClock = hybridClock;
         this.acceptor = new CasAcceptor(
                 settings, hybridClock, storage, () -> ring.current().version(), greatestTimestamp, greatestPromise);
+        this.parents = new DeltaParents(this, acceptor);
         this.locks = new KeyLocks(environment, acceptor, this::serve);
         acceptor.retainPromisesWhile(locks::isLocked);
         this.promiseBound = new PromiseBound(storage, settings.maxClockDrift());
@@ -264,6 +266,12 @@ public final class Replica {
                         outcome -> reply.accept(
                                 digest(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp))));
             case PeerRequest.Prepare prepare -> prepare(prepare, epoch, hasCaughtUp, reply);
+            case PeerRequest.Accept delta
+            when delta.hasDelta() ->
+                parents.restore(
+                        delta,
+                        whole -> serve(from, whole, clock.monotonicNanos(), reply),
+                        conflicting -> onParentMissing(delta, epoch, conflicting, reply));
             case PeerRequest.Accept accept
             when accept.basis() != null -> acceptConditionally(from, accept, epoch, cache, arrivedNanos, reply);
             case PeerRequest.Accept accept -> accept(accept, epoch, cache, arrivedNanos, reply);
@@ -330,7 +338,7 @@ public final class Replica {
         return acceptor.settledState(key, held) == PeerReply.SettledState.UNSETTLED;
     }
 
-    private void read(Key key, boolean countsAsAccess, Consumer<ReadOutcome> callback) {
+    void read(Key key, boolean countsAsAccess, Consumer<ReadOutcome> callback) {
         if (countsAsAccess) {
             storage.read(key, callback);
             return;
@@ -525,6 +533,18 @@ public final class Replica {
         return ring.current().version() < ClusterVersion.V6 && acceptor.repeatsOperation(key, proposal);
     }
 
+    private void onParentMissing(
+            PeerRequest.Accept delta, long epoch, @Nullable Version conflicting, Consumer<PeerReply> reply) {
+        if (conflicting != null) {
+            rejectProposal(delta, epoch, conflicting, reply);
+            return;
+        }
+        // If the other replicas commit the cell first, it arrives as a plain write, which has no links.
+        recordLinks(delta.key(), delta.links());
+        counters.increment(QuorumCounter.DELTA_MISSES);
+        reply.accept(new PeerReply.ParentMissing(delta.id(), epoch));
+    }
+
     /** Runs both Paxos phases for a proposal that another replica has promised (decision 0058). */
     private void acceptConditionally(
             NodeId from,
@@ -628,6 +648,7 @@ public final class Replica {
                 new PendingAccept(accept, epoch, arrivedNanos, acceptor.wasAccepted(key, version), reply);
         acceptor.link(key, accept.links(), version);
         promiseBound.whenCovered(highest, acceptance::promised);
+        parents.onWriteStarted(accept);
         storage.write(
                 key,
                 accept.cell(),
@@ -894,6 +915,7 @@ public final class Replica {
 
         void written(WriteOutcome outcome) {
             written = outcome;
+            parents.onWriteEnded(accept);
             if (outcome instanceof WriteOutcome.Stored held) {
                 Version version = held.cell().version();
                 acceptor.onStored(accept.key(), version);

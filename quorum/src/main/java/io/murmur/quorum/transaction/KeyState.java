@@ -123,6 +123,11 @@ final class KeyState {
         proposed = cell;
     }
 
+    @Nullable
+    Cell proposed() {
+        return proposed;
+    }
+
     /** Returns the request to accept the proposed cell. An intent also prepares the ballot of the final value. */
     PeerRequest accept(long id, long deadlineNanos) {
         Cell cell = Objects.requireNonNull(proposed);

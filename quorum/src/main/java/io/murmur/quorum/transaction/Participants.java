@@ -2,17 +2,20 @@ package io.murmur.quorum.transaction;
 
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.quorum.common.Deltas;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the messages of one {@link Transaction}, and tracks the replicas on which it has locks. */
 final class Participants {
@@ -60,13 +63,19 @@ final class Participants {
         return context.now() + context.settings().writeTimeout().toNanos();
     }
 
-    /** Adds a request to the next message for each of these replicas, and returns its approximate size in bytes. */
-    int send(ReplicaPlan plan, int replicas, PeerRequest request) {
+    /**
+     * Adds a request to the next message for each of these replicas, and returns its approximate size in bytes.
+     *
+     * @param parent the cell from which other nodes may receive a proposal as a delta, or null
+     */
+    int send(ReplicaPlan plan, int replicas, PeerRequest request, @Nullable Cell parent) {
+        PeerRequest remote =
+                request instanceof PeerRequest.Accept it ? Deltas.encode(it, parent, plan.ring()) : request;
         int bytes = request.key().bytes().length
                 + (request instanceof PeerRequest.Accept accept ? accept.cell().weightBytes() : 0);
         for (int left = replicas; left != 0; left &= left - 1) {
             Participant participant = add(plan, Integer.numberOfTrailingZeros(left));
-            participant.unsent.add(request);
+            participant.unsent.add(Integer.lowestOneBit(left) == plan.localMask() ? request : remote);
             participant.unsentBytes += bytes;
             if (participant.unsent.size() == TransactionMessage.MAX_PARTS
                     || participant.unsentBytes >= TransactionMessage.FULL_BYTES) {

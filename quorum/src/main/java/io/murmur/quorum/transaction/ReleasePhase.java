@@ -90,9 +90,14 @@ final class ReleasePhase implements Phase, Round.Exchange {
             PeerRequest write = new PeerRequest.Write(id, key.plan().epoch(), deadlineNanos, key.key(), cell);
             transaction
                     .participants()
-                    .send(key.plan(), learners & context.plans().alive(key.plan()), write);
+                    .send(key.plan(), learners & context.plans().alive(key.plan()), write, null);
         }
         return key.accept(id, deadlineNanos, cell, key.ballot(), null);
+    }
+
+    @Override
+    public @Nullable Cell parent(KeyState key) {
+        return key.proposed();
     }
 
     /** Returns the replicas that need the final value. Other regions have not seen a LOCAL_SERIAL intent. */

@@ -4,6 +4,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.timing.WaitCause;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
@@ -39,6 +40,11 @@ final class Round {
 
         /** Returns the request for a key. Called once per key, and again for each resend. */
         PeerRequest request(KeyState key, long id, long deadlineNanos);
+
+        /** Returns the parent of the cell that a key's request proposes, or null if there is none. */
+        default @Nullable Cell parent(KeyState key) {
+            return key.found();
+        }
 
         /** Returns whether a reply counts towards the key's majority. */
         default boolean isSuccess(KeyState key, int replica, PeerReply reply) {
@@ -89,6 +95,7 @@ final class Round {
     private long ticks;
     private int idleTicks;
     private boolean isOver;
+    private boolean isCancelled;
 
     Round(CallContext context, Participants participants, List<KeyState> keys, Exchange exchange) {
         this.context = context;
@@ -114,7 +121,7 @@ final class Round {
             inFlight.add(votes);
             int alive = context.plans().alive(votes.key.plan());
             if (votes.key.isMajority(alive)) {
-                votes.bytes = send(votes, alive, deadlineNanos);
+                votes.bytes = send(votes, alive, exchange.parent(votes.key), deadlineNanos);
                 bytesInFlight += votes.bytes;
 
             } else {
@@ -133,9 +140,10 @@ final class Round {
         return inFlight.stream().map(votes -> votes.key.key()).collect(Collectors.toSet());
     }
 
-    private int send(Votes votes, int replicas, long deadlineNanos) {
+    /** Sends the request for a key. A proposal is sent whole if {@code parent} is null, as in every resend. */
+    private int send(Votes votes, int replicas, @Nullable Cell parent, long deadlineNanos) {
         PeerRequest request = exchange.request(votes.key, votes.id, deadlineNanos);
-        int bytes = participants.send(votes.key.plan(), replicas & votes.key.acceptors(), request);
+        int bytes = participants.send(votes.key.plan(), replicas & votes.key.acceptors(), request, parent);
         // A replica reads the whole cell to compute its digest.
         return request instanceof PeerRequest.ReadDigest ? bytes + votes.key.cellBytes() : bytes;
     }
@@ -165,16 +173,18 @@ final class Round {
                 count(votes, votes.key.plan().indexOf(from), reply);
             }
         }
-        if (!isOver) {
-            advance();
-        }
+        advance();
     }
 
     private void count(Votes votes, int replica, PeerReply reply) {
         if (replica < 0 || (votes.succeeded & 1 << replica) != 0) {
             return;
         }
-        if (isOver || !inFlight.contains(votes)) {
+        if (reply instanceof PeerReply.ParentMissing) {
+            if (!isCancelled) {
+                send(votes, 1 << replica, null, participants.nextDeadline());
+            }
+        } else if (isOver || !inFlight.contains(votes)) {
             votes.succeeded |= isStored(reply) ? 1 << replica : 0;
         } else if (exchange.isSuccess(votes.key, replica, reply)) {
             votes.succeeded |= 1 << replica;
@@ -238,7 +248,7 @@ final class Round {
                 // The deciding replica may be frozen, and another attempt does not need it.
                 giveUp(votes, null);
             } else if (isResendDue) {
-                send(votes, alive & ~votes.succeeded, deadlineNanos);
+                send(votes, alive & ~votes.succeeded, null, deadlineNanos);
             }
         }
         if (!isOver) {
@@ -276,6 +286,7 @@ final class Round {
 
     /** Ends the round without further calls of its exchange. */
     void cancel() {
+        isCancelled = true;
         isOver = true;
     }
 

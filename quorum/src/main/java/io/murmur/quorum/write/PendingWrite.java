@@ -834,6 +834,7 @@ final class PendingWrite implements PendingOperation {
                 case PeerReply.DigestReply ignored -> {}
                 case PeerReply.Promised ignored -> {}
                 case PeerReply.Accepted ignored -> {}
+                case PeerReply.ParentMissing ignored -> {}
             }
         }
 

@@ -59,15 +59,15 @@ class ZoneTrafficTest {
         /** Overwrites the only field of a hash. */
         HSET(1, 460, 460, 460),
         /** Runs {@link #HSET}, {@link #INCR} and {@link #SET} on three keys. */
-        MULTI(5, 6_650, 7_410, 7_860),
+        MULTI(4, 4_550, 5_870, 6_660),
         /** Like {@link #MULTI}, and creates a hash at an undeclared key. */
-        SCRIPT(6, 8_190, 8_950, 9_840),
+        SCRIPT(5, 5_460, 7_230, 8_640),
         /** Overwrites 20 values of 100 bytes. */
-        MSET(5, 45_560, 47_740, 52_300),
+        MSET(4, 21_590, 23_070, 29_920),
         /** Sets the TTL of 10 kB. */
-        EXPIRE_10_KB(1, 21_370, 21_370, 21_370),
+        EXPIRE_10_KB(1, 400, 400, 400),
         /** Overwrites one short field in a hash of 2 kB. */
-        HSET_2_KB(1, 4_920, 4_920, 4_920),
+        HSET_2_KB(1, 470, 470, 470),
         /** Overwrites 10 kB of JSON with other JSON. All other values are incompressible. */
         SET_JSON(1, 21_250, 21_300, 21_300);
 

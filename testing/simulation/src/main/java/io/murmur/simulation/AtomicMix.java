@@ -41,6 +41,9 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
     /** A value longer than this is overwritten instead of appended to. */
     private static final int MAX_APPEND_LENGTH = 60;
 
+    /** In half of the runs, texts share this prefix, so that replicas receive them as deltas. */
+    private static final String PREFIX = "_".repeat(64);
+
     static AtomicMix draw(RandomGenerator random) {
         List<Kind> kinds = new ArrayList<>();
         for (Kind kind : Kind.values()) {
@@ -71,9 +74,11 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
     static final class Values {
         private final int client;
         private final boolean areNumbers;
+        private final String prefix;
         private int last;
 
-        private Values(int client, boolean areNumbers) {
+        private Values(int client, boolean areNumbers, String prefix) {
+            this.prefix = prefix;
             this.client = client;
             this.areNumbers = areNumbers;
         }
@@ -81,7 +86,9 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
         /** Returns a number far from all other generated numbers, or a string that is not a substring of another. */
         private String next() {
             last++;
-            return areNumbers ? Long.toString(client * 100_000_000L + last * 10_000L) : client + "." + last + ";";
+            return areNumbers
+                    ? Long.toString(client * 100_000_000L + last * 10_000L)
+                    : prefix + client + "." + last + ";";
         }
 
         private String nextText() {
@@ -90,7 +97,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
     }
 
     Values values(int client, RandomGenerator random) {
-        return new Values(client, random.nextBoolean());
+        return new Values(client, random.nextBoolean(), kinds.size() % 2 == 1 ? PREFIX : "");
     }
 
     /**
@@ -110,7 +117,7 @@ record AtomicMix(List<Kind> kinds, double reads, double plain, double expiring) 
         return switch (pick(random, kinds)) {
             case INCREMENT -> new Increment(1);
             case APPEND ->
-                lastSeen != null && lastSeen.length() > MAX_APPEND_LENGTH
+                lastSeen != null && lastSeen.length() > values.prefix.length() + MAX_APPEND_LENGTH
                         ? new GetAndSet(values.next(), timeToLiveMillis(random))
                         : new Append(values.nextText());
             case COMPARE_AND_SET -> new CompareAndSet(lastSeen, values.next());

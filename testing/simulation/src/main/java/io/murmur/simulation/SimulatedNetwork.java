@@ -1,6 +1,10 @@
 package io.murmur.simulation;
 
+import io.murmur.cluster.message.PeerReply;
+import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
+import io.murmur.cluster.message.StoreWrites;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
@@ -121,6 +125,7 @@ final class SimulatedNetwork {
         sender.codec().write(message, writer);
         byte[] frame = writer.toByteArray();
         counts.add("messages sent");
+        countDeltas(message, "deltas");
         SimulatedPort target = ports.get(to);
         if (target == null) {
             recordLoss(from, to, message, "unknown destination");
@@ -141,6 +146,18 @@ final class SimulatedNetwork {
                 counts.add("messages duplicated");
                 scheduleDelivery(from, target, frame, message, delayNanos(), "duplicate, ");
             }
+        }
+    }
+
+    private void countDeltas(Message message, String name) {
+        switch (message) {
+            case StoreWrites it -> it.writes().forEach(part -> countDeltas(part, name));
+            case TransactionMessage.Requests it ->
+                it.requests().forEach(part -> countDeltas(part, "transaction deltas"));
+            case TransactionMessage.Replies it -> it.replies().forEach(part -> countDeltas(part, "transaction deltas"));
+            case PeerRequest.Accept it when it.hasDelta() -> counts.add(name + " sent");
+            case PeerReply.ParentMissing ignored -> counts.add(name + " missed");
+            default -> {}
         }
     }
 

@@ -207,6 +207,7 @@ final class TranscriptFormatter {
             case PeerReply.Promised promised ->
                 "Promised, holding " + of(promised.cell()) + (promised.settled() ? "" : ", not settled");
             case PeerReply.Accepted ignored -> "Accepted";
+            case PeerReply.ParentMissing ignored -> "ParentMissing";
             case PeerReply.DuplicateWrite duplicate -> "Recalled " + of(duplicate.version());
             case PeerReply.BallotRejected rejected -> "BallotRejected for " + of(rejected.version());
             case PeerReply.Refused refused -> "Refused " + of(refused.failure());

@@ -188,6 +188,18 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     record Accepted(long id, long epoch) implements PeerReply {}
 
     /**
+     * Asks for the whole cell of a proposal, because the replica lacks the parent cell of its
+     * {@linkplain PeerRequest.Accept#hasDelta delta}. This is neither an acknowledgement nor a rejection.
+     */
+    @Wire(96)
+    record ParentMissing(long id, long epoch) implements PeerReply {
+        @Override
+        public int sinceVersion() {
+            return ClusterVersion.V6;
+        }
+    }
+
+    /**
      * Reports that the replica has promised a higher ballot or stores a newer cell. A Prepare or Accept had no effect
      * and never will. After a Write, the cell or a newer one is durable, but it does not count as acknowledged, because
      * an earlier Prepare may have missed it.

@@ -4,6 +4,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
@@ -204,9 +205,19 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             return new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
         }
 
+        /** Returns this request with another cell. */
+        public Accept withCell(Cell newCell) {
+            return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, basis, isBlind);
+        }
+
+        /** Returns whether the cell's value is a delta from the parent cell, which the first link names. */
+        public boolean hasDelta() {
+            return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.DELTA;
+        }
+
         @Override
         public int sinceVersion() {
-            return isBlind ? ClusterVersion.V6 : ClusterVersion.V5;
+            return isBlind || hasDelta() ? ClusterVersion.V6 : ClusterVersion.V5;
         }
 
         /** Returns the code of the wire format that this message needs. */

@@ -16,6 +16,7 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -36,6 +37,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +107,10 @@ final class Messages {
     private <T> T next(Class<T> type) {
         if (type.isInterface()) {
             return next(pick(kinds(type)));
+        }
+        if (type == TypedValue.Kind.class) {
+            // Only a proposal can have a delta.
+            return type.cast(pick(List.copyOf(EnumSet.complementOf(EnumSet.of(TypedValue.Kind.DELTA)))));
         }
         if (type.isEnum()) {
             return pick(List.of(type.getEnumConstants()));
@@ -200,6 +206,10 @@ final class Messages {
             case "Preview.requests" -> Collections.nCopies(1 + upTo(1), next(ClientRequest.OneKey.class));
             case "Write.origin" ->
                 random.nextBoolean() ? origin(earlier.get("cell", Cell.class).version()) : declared(component);
+            case "Accept.cell" ->
+                random.nextInt(4) == 0
+                        ? next(Cell.Live.class).withValue(new TypedValue(TypedValue.Kind.DELTA, bytes(40)))
+                        : declared(component);
             // A blind proposal abbreviates a single link from its cell to its basis.
             case "Accept.links" ->
                 random.nextBoolean() ? List.of(linkFrom(earlier.get("cell", Cell.class))) : declared(component);

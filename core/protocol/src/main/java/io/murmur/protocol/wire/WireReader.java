@@ -59,6 +59,13 @@ public final class WireReader {
         position += length;
     }
 
+    /** Skips the next byte if it has this value, and returns whether it did. */
+    public boolean skipIf(int value) {
+        boolean isNext = position < end && bytes[position] == value;
+        position += isNext ? 1 : 0;
+        return isNext;
+    }
+
     public byte readByte() {
         require(1);
         return bytes[position++];
@@ -110,6 +117,14 @@ public final class WireReader {
 
     public byte[] readBytes(int max) {
         return readRaw(readCount(max));
+    }
+
+    /** Reads like {@link #readBytes}, but into an array from index {@code at}. Returns the index after the bytes. */
+    public int readInto(byte[] array, int at) {
+        int length = readCount(array.length - at);
+        skip(length);
+        System.arraycopy(bytes, position - length, array, at, length);
+        return at + length;
     }
 
     /** Reads bytes whose length is already known. */

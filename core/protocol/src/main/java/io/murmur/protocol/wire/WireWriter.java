@@ -123,7 +123,7 @@ public final class WireWriter {
     }
 
     /** Truncates the array to {@code newSize} bytes, and drops the referenced values at higher offsets. */
-    void truncate(int newSize) {
+    public void truncate(int newSize) {
         size = newSize;
         while (!shared.isEmpty() && shared.get(shared.size() - 1).at() > newSize) {
             sharedBytes -= shared.remove(shared.size() - 1).value().length;

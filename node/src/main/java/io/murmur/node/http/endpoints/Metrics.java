@@ -369,6 +369,10 @@ final class Metrics implements HttpEndpointGroup {
                 "Paxos ballots and proposals rejected by the local replica.",
                 QuorumCounter.BALLOTS_REJECTED);
         series.counter(
+                "murmur_delta_misses_total",
+                "Proposals that the local replica requested in full, because it lacked the previous value.",
+                QuorumCounter.DELTA_MISSES);
+        series.counter(
                 "murmur_transactions_total",
                 "Successful requests that ran as a transaction.",
                 QuorumCounter.TRANSACTIONS);

@@ -93,8 +93,15 @@ public final class RdbValueConverter {
                 yield new RedisValue.Fields(fields);
             }
             case STREAM -> RdbStreamConverter.toRedis(EntryStream.of(cell, nowMillis, pages));
-            case CACHED_MISS, LOAD_LEASE, PENDING_DELETION, TAG_ENVELOPE, LOCK, DECISION, EXPIRED_STUB, EVICTED ->
-                throw new IllegalStateException("cannot dump a value of kind " + cell.kind());
+            case CACHED_MISS,
+                    LOAD_LEASE,
+                    PENDING_DELETION,
+                    TAG_ENVELOPE,
+                    LOCK,
+                    DECISION,
+                    EXPIRED_STUB,
+                    EVICTED,
+                    DELTA -> throw new IllegalStateException("cannot dump a value of kind " + cell.kind());
         };
     }
 

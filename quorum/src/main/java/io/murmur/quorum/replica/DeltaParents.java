@@ -1,0 +1,84 @@
+package io.murmur.quorum.replica;
+
+import io.murmur.cluster.Storage.ReadOutcome;
+import io.murmur.cluster.message.PeerRequest;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.Version;
+import io.murmur.quorum.common.Deltas;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Restores the proposals that arrive as {@link Deltas}, from this replica's cells. Confined to the shard's thread. */
+final class DeltaParents {
+
+    private final Replica replica;
+    private final CasAcceptor acceptor;
+
+    /**
+     * The last proposal of each key whose write is pending. The slowest replica receives the next proposal before this
+     * one is readable. If the delta waited, the requests after it would overtake it.
+     */
+    private final Map<Key, Cell> pending = new HashMap<>();
+
+    DeltaParents(Replica replica, CasAcceptor acceptor) {
+        this.replica = replica;
+        this.acceptor = acceptor;
+    }
+
+    void onWriteStarted(PeerRequest.Accept accept) {
+        if (!accept.isBlind() && Deltas.isLargeEnough(accept.cell())) {
+            pending.put(accept.key(), accept.cell());
+        }
+    }
+
+    void onWriteEnded(PeerRequest.Accept accept) {
+        if (!pending.isEmpty()) {
+            pending.remove(accept.key(), accept.cell());
+        }
+    }
+
+    /**
+     * Restores a proposal, and calls one of the callbacks. Reads the disk if necessary.
+     *
+     * @param onMissing called if this replica lacks the parent cell. Receives the version because of which it would
+     *     reject the whole proposal too, or else null.
+     */
+    void restore(
+            PeerRequest.Accept delta, Consumer<PeerRequest.Accept> onRestored, Consumer<@Nullable Version> onMissing) {
+        Key key = delta.key();
+        Consumer<ReadOutcome> onRead = outcome -> {
+            Cell held = outcome instanceof ReadOutcome.Found found ? found.cell() : null;
+            PeerRequest.Accept whole = Deltas.decode(delta, isParentPending(delta) ? pending.get(key) : held);
+            if (whole == null) {
+                onMissing.accept(findConflict(delta, held == null ? Version.ZERO : held.version()));
+            } else {
+                onRestored.accept(whole);
+            }
+        };
+        ReadOutcome known = isParentPending(delta) ? ReadOutcome.Found.NOTHING : replica.readFromMemory(key, false);
+        if (known == null) {
+            replica.read(key, false, onRead);
+        } else {
+            onRead.accept(known);
+        }
+    }
+
+    private boolean isParentPending(PeerRequest.Accept delta) {
+        Cell cell = pending.get(delta.key());
+        return cell != null && cell.version().equals(delta.links().getFirst().basis());
+    }
+
+    private @Nullable Version findConflict(PeerRequest.Accept delta, Version held) {
+        Version ballot = delta.cell().version();
+        if (held.equals(ballot) || acceptor.wasAccepted(delta.key(), ballot)) {
+            // A duplicate must not be rejected.
+            return null;
+        }
+        Version promised = acceptor.preemptingBallot(delta.key(), ballot);
+        Version newestAllowed = delta.basis() == null ? ballot : delta.basis().version();
+        return promised == null && held.isAfter(newestAllowed) ? held : promised;
+    }
+}
