@@ -143,6 +143,8 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <tink.version>1.24.0</tink.version>
     <xz.version>1.12</xz.version>
+    <!-- 1.5.7-28 uses the foreign function API from Java 22 on, and needs eight times as much CPU time to load. -->
+    <zstd.version>1.5.7-17</zstd.version>
 
     <!-- Fails on Error Prone's errors and warnings (-Werror) and on NullAway. Purely stylistic checks are off. -->
     <errorprone.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:IfChainToSwitch:OFF -Xep:NonApiType:OFF -Xep:AnnotateFormatMethod:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:ArrayRecordComponent:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.*</errorprone.checks>
@@ -407,6 +409,11 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
       </dependency>
       <dependency>
         <groupId>org.mapdb</groupId>

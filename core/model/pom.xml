@@ -22,6 +22,12 @@
   </properties>
 
   <dependencies>
+    <!-- Clients never see a compressed value. Nodes get this library through murmur-cluster. -->
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>net.jqwik</groupId>
       <artifactId>jqwik</artifactId>

@@ -1,5 +1,6 @@
 /** The data model that nodes and clients share. Not an API for applications. */
 module io.murmur.model {
+    requires static com.github.luben.zstd_jni;
     requires static org.jspecify;
 
     exports io.murmur.model;

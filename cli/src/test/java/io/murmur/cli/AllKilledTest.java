@@ -8,6 +8,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.SampleValues;
 import io.murmur.fixtures.Scale;
 import io.murmur.node.TestCluster;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ class AllKilledTest {
 
         Writer(int number) {
             this.number = number;
-            this.padding = ".".repeat(500 * number);
+            this.padding = SampleValues.text(number, 500 * number);
         }
 
         void write(Cache<String, String> cache, AtomicBoolean isStopped) {
@@ -139,7 +140,7 @@ class AllKilledTest {
         void check(Cache<String, String> cache, String when) {
             for (int key = 1; key < KEYS; key++) {
                 if (lastAcknowledgedByKey[key] > 0) {
-                    String found = cache.get(key(key), OPTIONS).orElse("0").replace(".", "");
+                    String found = cache.get(key(key), OPTIONS).orElse("0").replace(padding, "");
                     assertThat(Long.parseLong(found))
                             .as("%s %s", key(key), when)
                             .isBetween(lastAcknowledgedByKey[key], last);

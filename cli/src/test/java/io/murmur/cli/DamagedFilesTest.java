@@ -7,6 +7,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.SampleValues;
 import io.murmur.fixtures.Scale;
 import io.murmur.node.IdentityTest;
 import io.murmur.node.TestCluster;
@@ -36,7 +37,7 @@ class DamagedFilesTest {
     private static final int KEYS = 40;
 
     /** Fills several memtables, so that the first keys are in SSTables and the last only in the commit log. */
-    private static final String PADDING = ".".repeat(70_000);
+    private static final String PADDING = SampleValues.text(1, 85_000);
 
     private enum Fault {
         DELETED,

@@ -125,8 +125,10 @@ class EncryptedBackupTest {
     @ExtendWith(TestBucket.Extension.class)
     void restoresLargeEncryptedBackupAndArchiveFromBucket(TestBucket bucket) throws Exception {
         String at = bucket.url("shop") + newKey("key");
-        try (TestCluster cluster =
-                        TestCluster.started(folder.resolve("nodes"), Map.of("storage.memtable-bytes", "256MiB"), "a");
+        try (TestCluster cluster = TestCluster.started(
+                        folder.resolve("nodes"),
+                        Map.of("storage.memtable-bytes", "256MiB", "caches", "default:compression=none"),
+                        "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             // An SSTable is larger than one part of an upload or download.
             for (int i = 0; i < 200; i++) {

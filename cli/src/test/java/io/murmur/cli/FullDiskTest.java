@@ -15,6 +15,7 @@ import io.murmur.client.RequestOptions;
 import io.murmur.client.StorageFailureException;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.SampleValues;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -61,7 +62,8 @@ class FullDiskTest {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may mount file systems");
         Path data = Files.createDirectory(folder.resolve("a"));
         run("mount", "-t", "tmpfs", "-o", "size=64M", "tmpfs", data.toString());
-        try (TestCluster cluster = TestCluster.started(folder, Map.of("storage.free-disk-floor", "0.6"), "a");
+        try (TestCluster cluster = TestCluster.started(
+                        folder, Map.of("storage.free-disk-floor", "0.6", "caches", "default:compression=none"), "a");
                 RespClient redis = new RespClient(cluster.node("a").respPort())) {
             String value = "x".repeat(200_000);
             assertThat(redis.run("RPUSH small a b c")).isEqualTo("3");
@@ -142,7 +144,7 @@ class FullDiskTest {
 
     /** Writes enough that every kind of file hits the full disk, and verifies that each write fails with the reason. */
     private static void assertWritesRejected(Cache<String, String> cache, RequestOptions options) {
-        String value = "x".repeat(50_000);
+        String value = SampleValues.text(1, 60_000);
         Await.until("writes are rejected", () -> {
             try {
                 cache.put("filling", value, options);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Strings;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.SampleValues;
 import io.murmur.fixtures.Scale;
+import io.murmur.model.Compression;
 import io.murmur.node.memory.MemoryPlan;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -187,7 +189,10 @@ class MemoryLimitTest {
     }
 
     private static String value(int number, int bytes) {
-        return Character.toString('a' + number % 26).repeat(bytes);
+        // The largest values are not compressed, so they need not be random.
+        return bytes > Compression.MAX_BYTES
+                ? Character.toString('a' + number % 26).repeat(bytes)
+                : SampleValues.text(number, bytes);
     }
 
     private static void setAndGet(RespClient client, Map<String, String> entries) throws IOException {

@@ -15,6 +15,7 @@ import io.murmur.inspect.QueuesQuery;
 import io.murmur.inspect.SecurityQuery;
 import io.murmur.inspect.SpaceQuery;
 import io.murmur.model.Clock;
+import io.murmur.model.Compression;
 import io.murmur.model.InvariantError;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
@@ -164,6 +165,7 @@ public final class Node implements NodeView, AutoCloseable {
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
+            Compression.loadLibrary(configuration.data());
             this.failStop = new FailStop(configuration.name(), disk, fatal);
             Engine.checkVersion(disk, fatal);
             this.security = configuration.security() == null

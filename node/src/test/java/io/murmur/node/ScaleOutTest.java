@@ -32,7 +32,8 @@ class ScaleOutTest {
 
     @Test
     void freesDiskSpaceAndNeitherLosesNorRestoresKeys() throws Exception {
-        try (TestCluster cluster = TestCluster.started(folder, Map.of("replicas", "1"), "a")) {
+        try (TestCluster cluster =
+                TestCluster.started(folder, Map.of("replicas", "1", "caches", "default:compression=none"), "a")) {
             Node former = cluster.node("a");
             try (MurmurClient client = cluster.client()) {
                 Cache<String, String> cache = TestCluster.strings(client);

@@ -3,13 +3,14 @@ package io.murmur.benchmarks.collections;
 import static java.util.stream.Collectors.toMap;
 
 import com.google.common.math.Quantiles;
+import io.murmur.fixtures.SampleValues;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.XAddParams;
@@ -17,12 +18,10 @@ import redis.clients.jedis.params.XAddParams;
 /** Runs one {@link Load} on one collection over one connection, and records the latencies. */
 final class CollectionLoad {
 
-    static final String JOB = "j".repeat(200);
-
-    private static final Map<String, String> STREAM_ENTRY = Map.of("job", JOB);
+    private static final int JOB_BYTES = 200;
     private static final int FILL_BATCH = 5000;
     private static final String FILL_STREAM =
-            "for i = 1, ARGV[1] do redis.call('XADD', KEYS[1], '*', 'job', ARGV[2]) end";
+            "for i = 1, #ARGV do redis.call('XADD', KEYS[1], '*', 'job', ARGV[i]) end";
 
     private final Jedis redis;
     private final Load load;
@@ -55,14 +54,22 @@ final class CollectionLoad {
 
     private void add(List<Integer> indexes) {
         switch (load) {
-            case QUEUE ->
-                redis.rpush(key, Collections.nCopies(indexes.size(), JOB).toArray(String[]::new));
+            case QUEUE -> redis.rpush(key, indexes.stream().map(index -> job()).toArray(String[]::new));
             case HSET -> redis.hset(key, indexes.stream().collect(toMap(CollectionLoad::member, String::valueOf)));
             case ZINCRBY, ZRANK ->
                 redis.zadd(key, indexes.stream().collect(toMap(CollectionLoad::member, Integer::doubleValue)));
             // Pipelined commands on one key would each wait for an fsync.
-            case XADD -> redis.eval(FILL_STREAM, 1, key, String.valueOf(indexes.size()), JOB);
+            case XADD ->
+                redis.eval(
+                        FILL_STREAM,
+                        List.of(key),
+                        indexes.stream().map(index -> job()).toList());
         }
+    }
+
+    /** Returns a random job, because pages of equal jobs would compress unrealistically well. */
+    static String job() {
+        return SampleValues.text(ThreadLocalRandom.current().nextLong(), JOB_BYTES);
     }
 
     private static String member(int index) {
@@ -84,13 +91,13 @@ final class CollectionLoad {
         String member = member(random.nextInt(size));
         switch (load) {
             case QUEUE -> {
-                redis.rpush(key, JOB);
+                redis.rpush(key, job());
                 redis.lpop(key);
             }
             case HSET -> redis.hset(key, member, String.valueOf(random.nextInt(1_000_000)));
             case ZINCRBY -> redis.zincrby(key, (random.nextDouble() - 0.5) * size, member);
             case ZRANK -> Objects.requireNonNull(redis.zrank(key, member), "ZRANK did not find an existing member");
-            case XADD -> redis.xadd(key, XAddParams.xAddParams().maxLen(size), STREAM_ENTRY);
+            case XADD -> redis.xadd(key, XAddParams.xAddParams().maxLen(size), Map.of("job", job()));
         }
     }
 

@@ -123,7 +123,7 @@ public final class CollectionsCommand extends Benchmark {
 
     private static void enqueue(Jedis redis, IntFunction<String> keys) {
         for (int i = 0; i < ENQUEUES_PER_TURN; i++) {
-            redis.rpush(keys.apply(i), CollectionLoad.JOB);
+            redis.rpush(keys.apply(i), CollectionLoad.job());
         }
     }
 

@@ -2,6 +2,7 @@ package io.murmur.benchmarks.cost;
 
 import com.google.common.base.Verify;
 import io.murmur.benchmarks.common.ClusterOptions;
+import io.murmur.fixtures.SampleValues;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -22,13 +23,13 @@ final class LargeValueLoads {
 
     private final LoadGenerator members;
     private final LoadGenerator newMembers;
-    private final String value;
+    private final int jobBytes;
 
-    /** Creates the loads for the server of a generator, with {@code value} as each job and stream entry. */
-    LargeValueLoads(LoadGenerator generator, String value) {
+    /** Creates the loads for the server of a generator, with jobs and stream entries of the given size. */
+    LargeValueLoads(LoadGenerator generator, int jobBytes) {
         this.members = generator.with(CLIENTS, MEMBERS);
         this.newMembers = generator.with(CLIENTS, Integer.MAX_VALUE);
-        this.value = value;
+        this.jobBytes = jobBytes;
     }
 
     /** Increments the scores of random members. */
@@ -46,16 +47,18 @@ final class LargeValueLoads {
 
     Sample queue() throws IOException, InterruptedException {
         String key = "large:queue";
-        createIfAbsent(key, redis -> members.pipe(JOBS, number -> List.of("RPUSH", key, value)));
+        createIfAbsent(key, redis -> members.pipe(JOBS, number -> List.of("RPUSH", key, job())));
         return members.repeat(2, redis -> {
-            redis.rpush(key, value);
-            Verify.verify(value.equals(redis.lpop(key)), "LPOP did not return a job");
+            redis.rpush(key, job());
+            Verify.verify(redis.lpop(key) != null, "LPOP did not return a job");
         });
     }
 
     Sample xadd() throws IOException, InterruptedException {
         String key = "large:xadd";
-        createIfAbsent(key, redis -> members.pipe(STREAM_ENTRIES, number -> List.of("XADD", key, "*", "job", value)));
+        createIfAbsent(key, redis -> members.pipe(STREAM_ENTRIES, number -> List.of("XADD", key, "*", "job", job())));
+        // The load generator replaces each placeholder with another number.
+        String value = RedisLoads.RANDOM.repeat(jobBytes).substring(0, jobBytes);
         return members.timed(1, "XADD", key, "MAXLEN", "~", "" + STREAM_ENTRIES, "*", "job", value);
     }
 
@@ -96,5 +99,10 @@ final class LargeValueLoads {
             scores.put(name, (double) Math.floorMod(name.hashCode() * 0x9E3779B9, MEMBERS));
         }
         return scores;
+    }
+
+    /** Returns a random job, because pages of equal jobs would compress unrealistically well. */
+    private String job() {
+        return SampleValues.text(ThreadLocalRandom.current().nextLong(), jobBytes);
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.benchmarks.cost;
 
 import com.google.common.base.Strings;
 import com.google.common.base.Verify;
+import io.murmur.fixtures.SampleValues;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -125,9 +126,9 @@ final class RedisLoads implements RowBenchmark.Loads {
     RedisLoads(LoadGenerator generator, int keys, int valueBytes, int bulkKeys) {
         this.generator = generator;
         this.keys = keys;
-        this.value = "x".repeat(valueBytes);
+        this.value = SampleValues.text(1, valueBytes);
         this.bulkKeys = bulkKeys;
-        this.largeValues = new LargeValueLoads(generator, value);
+        this.largeValues = new LargeValueLoads(generator, valueBytes);
     }
 
     @Override

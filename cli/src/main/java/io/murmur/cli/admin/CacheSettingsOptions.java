@@ -50,6 +50,9 @@ final class CacheSettingsOptions {
             description = "keyspace notifications to publish, as in Redis' notify-keyspace-events; none to disable")
     private @Nullable String events;
 
+    @Option(names = "--compression", paramLabel = "HOW", description = "zstd (the default) or none, for large values")
+    private @Nullable String compression;
+
     /** Adds the specified options to the request. */
     void addTo(ObjectNode change) {
         Map<String, @Nullable String> values = new LinkedHashMap<>();
@@ -61,6 +64,7 @@ final class CacheSettingsOptions {
         values.put("write", write);
         values.put("durability", durability);
         values.put("events", events);
+        values.put("compression", compression);
         values.forEach((setting, value) -> {
             if (value != null) {
                 change.put(setting, value);

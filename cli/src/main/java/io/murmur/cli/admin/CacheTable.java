@@ -23,6 +23,7 @@ final class CacheTable {
         table.row("read level", cache.read());
         table.row("write level", cache.write());
         table.row("durability", cache.durability());
+        table.row("compression", cache.compression());
         table.row("time to live", cache.timeToLiveSeconds() == null ? null : cache.timeToLiveSeconds() + " s");
         table.row("events", cache.events().isEmpty() ? null : cache.events());
         table.row("max bytes", size == null || size.maxBytes() == null ? null : ByteSizes.format(size.maxBytes()));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.io.CountingOutputStream;
+import io.murmur.model.Compression;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.VersionRange;
 import io.murmur.node.http.api.RingStatus;
@@ -478,6 +479,7 @@ public final class BackupRepository {
      * @throws IOException if files are damaged or missing; the callback is not run in that case
      */
     public void read(Backup backup, Path temporary, SsTableConsumer consumer) throws IOException, InterruptedException {
+        Compression.loadLibrary(temporary);
         try (TempFolder staging = new TempFolder(temporary, "murmur-backup-")) {
             Path stagingDirectory = staging.path();
             Files.createDirectories(

@@ -142,9 +142,9 @@ public final class ClusterFounding {
                     + settings.initialNodes() + " initial nodes");
         }
         if (discovered.version() < ClusterVersion.V6
-                && !settings.caches().stream()
-                        .allMatch(cache -> cache.sizeLimit().hasLegacyEviction())) {
-            return new Decision.Wait("a node runs a release without a configured eviction policy; upgrade that node");
+                && !settings.caches().stream().allMatch(CacheSettings::isLegacy)) {
+            return new Decision.Wait(
+                    "a node runs a release without a configured eviction policy or compression setting; upgrade that node");
         }
         Ring first = RingPlanner.first(settings.partitions(), settings.replicas(), byName.values())
                 .withVersion(discovered.version())

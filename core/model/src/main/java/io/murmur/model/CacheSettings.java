@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeToLive the default TTL, or null for no expiry
  * @param sizeLimit the size limit per node
  * @param events the enabled Redis keyspace notifications
+ * @param isCompressed whether large values are compressed when they are written
  */
 public record CacheSettings(
         String name,
@@ -24,7 +25,8 @@ public record CacheSettings(
         Durability durability,
         @Nullable Duration timeToLive,
         CacheSizeLimit sizeLimit,
-        Set<KeyEvent> events) {
+        Set<KeyEvent> events,
+        boolean isCompressed) {
 
     public static final int MAX_NAME_LENGTH = 64;
 
@@ -34,7 +36,7 @@ public record CacheSettings(
      */
     public static final Duration MAX_TIME_TO_LIVE = Duration.ofDays(36_525);
 
-    /** Creates settings without a size limit or keyspace notifications. */
+    /** Creates settings with compression, and without a size limit or keyspace notifications. */
     public CacheSettings(
             String name,
             int replicas,
@@ -42,7 +44,7 @@ public record CacheSettings(
             Consistency writeLevel,
             Durability durability,
             @Nullable Duration timeToLive) {
-        this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheSizeLimit.NONE, Set.of());
+        this(name, replicas, readLevel, writeLevel, durability, timeToLive, CacheSizeLimit.NONE, Set.of(), true);
     }
 
     public CacheSettings {
@@ -81,17 +83,31 @@ public record CacheSettings(
 
     /** Returns a copy with a different name. */
     public CacheSettings withName(String other) {
-        return new CacheSettings(other, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);
+        return new CacheSettings(
+                other, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events, isCompressed);
     }
 
     /** Returns a copy with a different replication factor. */
     public CacheSettings withReplicas(int other) {
-        return new CacheSettings(name, other, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);
+        return new CacheSettings(
+                name, other, readLevel, writeLevel, durability, timeToLive, sizeLimit, events, isCompressed);
     }
 
     /** Returns a copy with a different size limit. */
     public CacheSettings withSizeLimit(CacheSizeLimit other) {
-        return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, other, events);
+        return new CacheSettings(
+                name, replicas, readLevel, writeLevel, durability, timeToLive, other, events, isCompressed);
+    }
+
+    /** Returns the most similar settings that release 0.2.0 can decode. */
+    public CacheSettings toLegacy() {
+        CacheSizeLimit limit = sizeLimit.withLegacyEviction();
+        return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, limit, events, true);
+    }
+
+    /** Returns whether release 0.2.0 can decode these settings. */
+    public boolean isLegacy() {
+        return equals(toLegacy());
     }
 
     /** Returns whether users may give a cache this name. */

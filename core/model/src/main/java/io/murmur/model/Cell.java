@@ -46,7 +46,7 @@ public sealed interface Cell {
     /** Returns this cell with the given {@link #isUnsettled} flag. */
     Cell withUnsettled(boolean flag);
 
-    /** Returns the approximate size of this cell in memory, in bytes. */
+    /** Returns the approximate size of this cell in memory, in bytes, when its value is uncompressed. */
     int weightBytes();
 
     /**

@@ -1,13 +1,11 @@
 package io.murmur.model;
 
-import java.util.zip.CRC32C;
-
 /**
  * A cell's fingerprint, used to compare replicas without transferring values. The version alone identifies a cell
  * unless a node's clock went backwards across a restart. Only then can digests collide, with a probability of 1 in
  * 2^32.
  *
- * @param checksum covers the cell type, the expiry time, and the value's kind and CRC32C
+ * @param checksum covers the cell type, the expiry time, the value's kind, and the CRC32C of its uncompressed bytes
  */
 public record Digest(Version version, int checksum) {
 
@@ -22,10 +20,8 @@ public record Digest(Version version, int checksum) {
             if (ExpiredStub.isStub(live)) {
                 return new Digest(live.version(), ExpiredStub.originalChecksum(live));
             }
-            CRC32C crc = new CRC32C();
-            crc.update(live.bytes(), 0, live.bytes().length);
             // An empty value without expiry must not get checksum 0, which denotes a tombstone.
-            int checksum = (int) crc.getValue()
+            int checksum = live.value().checksum()
                     + 31 * Long.hashCode(live.expiresAtMillis())
                     + 1
                     + live.value().kindCode();

@@ -1,17 +1,21 @@
 package io.murmur.model;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a value together with its kind. Only the kind determines how the bytes are interpreted, so every byte
  * string is a valid {@link Kind#STRING}. To copy a value, pass on this object and not its bytes.
  *
- * @param bytes must not be modified
+ * <p>A node may hold a value in {@linkplain #compress compressed} form. That affects only {@link #isCompressed},
+ * {@link #storedCode} and {@link #storedBytes}; all other methods, including comparisons, describe the original bytes
+ * (decision 0083). Immutable and thread-safe. Arrays are not copied, and must not be modified.
  */
-public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedValue> {
+public final class TypedValue implements Comparable<TypedValue> {
 
     /** The number of bits that suffice for the {@linkplain #kindCode code} of any kind. */
     public static final int KIND_BITS = 5;
@@ -27,6 +31,23 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
 
     /** The length of the total size and the collection id, with which every root starts. */
     public static final int ROOT_FIXED_BYTES = ROOT_ID_OFFSET + 2 * Long.BYTES;
+
+    /** The flag in the {@link #storedCode} of a compressed value. */
+    public static final int COMPRESSED_FLAG = 0x40;
+
+    private final Kind kind;
+    private final byte[] stored;
+    private final Form form;
+
+    /** Lets readers share the decompressed bytes until they are garbage collected. */
+    private volatile @Nullable WeakReference<byte[]> decompressed;
+
+    private enum Form {
+        PLAIN,
+        /** Plain, and not worth compressing. Messages and files do not record the difference. */
+        KEEP_PLAIN,
+        COMPRESSED
+    }
 
     /** The kind of a value, with its code in messages and files. */
     public enum Kind {
@@ -112,6 +133,36 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         INTERNAL
     }
 
+    public TypedValue(Kind kind, byte[] bytes) {
+        this(kind, bytes, Form.PLAIN);
+    }
+
+    private TypedValue(Kind kind, byte[] stored, Form form) {
+        this.kind = kind;
+        this.stored = stored;
+        this.form = form;
+    }
+
+    /**
+     * Returns the value with this {@link #storedCode} and these {@link #storedBytes}. Never use it for a client's input.
+     *
+     * @throws IllegalArgumentException if the code or the header of a compressed value is invalid
+     */
+    public static TypedValue ofStored(int code, byte[] stored) {
+        if ((code & COMPRESSED_FLAG) == 0) {
+            return of(code, stored);
+        }
+        if (!Compression.hasValidHeader(stored)) {
+            throw new IllegalArgumentException("a compressed value has an invalid length");
+        }
+        return new TypedValue(Kind.of(code & ~COMPRESSED_FLAG), stored, Form.COMPRESSED);
+    }
+
+    /** Returns a string of which a command has changed a part. It is not compressed, because more changes are likely. */
+    public static TypedValue editedString(byte[] bytes) {
+        return new TypedValue(Kind.STRING, bytes, Form.KEEP_PLAIN);
+    }
+
     /** Returns the string with these bytes, which are not copied. */
     public static TypedValue string(byte[] bytes) {
         return new TypedValue(Kind.STRING, bytes);
@@ -134,6 +185,71 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         return new TypedValue(kind, bytes.array());
     }
 
+    public Kind kind() {
+        return kind;
+    }
+
+    /**
+     * Returns the original bytes, and decompresses them if necessary.
+     *
+     * @throws IllegalStateException if the compressed form is damaged
+     */
+    public byte[] bytes() {
+        if (!isCompressed()) {
+            return stored;
+        }
+        WeakReference<byte[]> shared = decompressed;
+        byte[] bytes = shared == null ? null : shared.get();
+        if (bytes == null) {
+            bytes = Compression.decompress(stored);
+            decompressed = new WeakReference<>(bytes);
+        }
+        return bytes;
+    }
+
+    /** Returns the bytes that nodes store and send to each other. Equal values may differ in them. */
+    public byte[] storedBytes() {
+        return stored;
+    }
+
+    /** Returns the code that determines how {@link #storedBytes} are read. It is 0 for an uncompressed string. */
+    public int storedCode() {
+        return isCompressed() ? kind.code | COMPRESSED_FLAG : kind.code;
+    }
+
+    public boolean isCompressed() {
+        return form == Form.COMPRESSED;
+    }
+
+    /** Returns whether {@link #compress} would try to compress this value. */
+    public boolean isCompressionCandidate() {
+        return stored.length >= Compression.MIN_BYTES
+                && stored.length <= Compression.MAX_BYTES
+                && form == Form.PLAIN
+                && (isString() || kind == Kind.TAG_ENVELOPE);
+    }
+
+    /** Returns an equal value, which is compressed if that is worthwhile. Compressing the result again does nothing. */
+    public TypedValue compress() {
+        if (!isCompressionCandidate()) {
+            return this;
+        }
+        byte[] compressed = Compression.compress(this);
+        return compressed == null
+                ? new TypedValue(kind, stored, Form.KEEP_PLAIN)
+                : new TypedValue(kind, compressed, Form.COMPRESSED);
+    }
+
+    /** Returns the CRC32C of the original bytes, without decompressing them. */
+    int checksum() {
+        if (isCompressed()) {
+            return Compression.checksum(stored);
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(stored, 0, stored.length);
+        return (int) crc.getValue();
+    }
+
     /** Returns the code of this value's kind in messages and files. */
     public int kindCode() {
         return kind.code;
@@ -144,14 +260,14 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
         return new TypedValue(kind, newBytes);
     }
 
-    /** Returns the number of bytes. */
+    /** Returns the number of original bytes, without decompressing them. */
     public int length() {
-        return bytes.length;
+        return isCompressed() ? Compression.length(stored) : stored.length;
     }
 
     /** Returns the size in bytes, including the pages that this value refers to if it is a root. */
     public long totalBytes() {
-        return isPaged() && bytes.length >= Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : bytes.length;
+        return isPaged() && length() >= Long.BYTES ? ByteBuffer.wrap(bytes()).getLong() : length();
     }
 
     /**
@@ -160,12 +276,12 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
      */
     public TypedValue withCollectionIdFor(Version version) {
         ByteBuffer name = ByteBuffer.allocate(5 * Long.BYTES)
-                .put(bytes, ROOT_ID_OFFSET, 2 * Long.BYTES)
+                .put(bytes(), ROOT_ID_OFFSET, 2 * Long.BYTES)
                 .putLong(version.timestamp())
                 .putLong(version.node().high())
                 .putLong(version.node().low());
         UUID id = UUID.nameUUIDFromBytes(name.array());
-        return withBytes(ByteBuffer.wrap(bytes.clone())
+        return withBytes(ByteBuffer.wrap(bytes().clone())
                 .putLong(ROOT_ID_OFFSET, id.getMostSignificantBits())
                 .putLong(ROOT_ID_OFFSET + Long.BYTES, id.getLeastSignificantBits())
                 .array());
@@ -204,23 +320,29 @@ public record TypedValue(Kind kind, byte[] bytes) implements Comparable<TypedVal
     /** Compares the codes of the kinds, and then the unsigned bytes. */
     @Override
     public int compareTo(TypedValue other) {
-        return kind == other.kind
-                ? Arrays.compareUnsigned(bytes, other.bytes)
-                : Integer.compare(kind.code, other.kind.code);
+        if (kind != other.kind) {
+            return Integer.compare(kind.code, other.kind.code);
+        }
+        return isCompressed() && other.isCompressed() && Arrays.equals(stored, other.stored)
+                ? 0
+                : Arrays.compareUnsigned(bytes(), other.bytes());
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof TypedValue that && kind == that.kind && Arrays.equals(bytes, that.bytes);
+        return other instanceof TypedValue that
+                && length() == that.length()
+                && (!(isCompressed() || that.isCompressed()) || checksum() == that.checksum())
+                && compareTo(that) == 0;
     }
 
     @Override
     public int hashCode() {
-        return 31 * kind.code + Arrays.hashCode(bytes);
+        return 31 * kind.code + Arrays.hashCode(bytes());
     }
 
     @Override
     public String toString() {
-        return (isString() ? "" : kind + " of ") + bytes.length + " bytes";
+        return (isString() ? "" : kind + " of ") + length() + " bytes";
     }
 }

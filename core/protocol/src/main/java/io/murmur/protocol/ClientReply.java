@@ -98,9 +98,7 @@ public sealed interface ClientReply extends Message.Reply {
             long id, long epoch, @Size(MAX_CACHES) List<CacheSettings> caches) implements ClientReply {
         @Override
         public int sinceVersion() {
-            return caches.stream().allMatch(cache -> cache.sizeLimit().hasLegacyEviction())
-                    ? ClusterVersion.V5
-                    : ClusterVersion.V6;
+            return caches.stream().allMatch(CacheSettings::isLegacy) ? ClusterVersion.V5 : ClusterVersion.V6;
         }
     }
 

@@ -77,6 +77,7 @@ public final class CacheSettingsParser {
         private long maxEntries;
         private CacheSizeLimit.@Nullable Eviction eviction;
         private Set<KeyEvent> events;
+        private boolean isCompressed;
 
         Builder(CacheSettings previous, int ringReplicas) {
             this.previous = previous;
@@ -89,6 +90,7 @@ public final class CacheSettingsParser {
             this.maxBytes = previous.sizeLimit().maxBytes();
             this.maxEntries = previous.sizeLimit().maxEntries();
             this.events = previous.events();
+            this.isCompressed = previous.isCompressed();
         }
 
         void set(String key, String value) {
@@ -103,10 +105,11 @@ public final class CacheSettingsParser {
                 case "max-entries" -> maxEntries = isNone ? Long.MAX_VALUE : Setting.number(value, 1, 1L << 40);
                 case "eviction" -> eviction = eviction(value);
                 case "events" -> events = KeyEvent.parse(isNone ? "" : value);
+                case "compression" -> isCompressed = isCompressed(value);
                 default ->
                     throw new IllegalArgumentException(
                             "unknown setting; expected one of replicas, read, write, durability, ttl, max-bytes,"
-                                    + " max-entries, eviction and events");
+                                    + " max-entries, eviction, events and compression");
             }
         }
 
@@ -115,7 +118,8 @@ public final class CacheSettingsParser {
                     maxBytes,
                     maxEntries,
                     eviction == null ? previous.sizeLimit().eviction() : eviction);
-            return new CacheSettings(previous.name(), replicas, read, write, durability, timeToLive, sizeLimit, events);
+            return new CacheSettings(
+                    previous.name(), replicas, read, write, durability, timeToLive, sizeLimit, events, isCompressed);
         }
     }
 
@@ -151,6 +155,13 @@ public final class CacheSettingsParser {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "eviction must be lfu, lru, random, volatile-lfu, volatile-lru, volatile-random, ttl, written or"
                                 + " none, not '" + text + "'"));
+    }
+
+    private static boolean isCompressed(String text) {
+        if (!text.equals("zstd") && !text.equals(NONE)) {
+            throw new IllegalArgumentException("it must be zstd or none");
+        }
+        return !text.equals(NONE);
     }
 
     private static Durability durability(String text) {

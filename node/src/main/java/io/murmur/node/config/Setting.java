@@ -150,7 +150,8 @@ public enum Setting {
             "initial caches of a new cluster (change them later with './murmur cache'), as a"
                     + " comma-separated list of name[:key=value...], for example sessions:ttl=30m:max-bytes=2GiB;"
                     + " the keys are replicas, read and write (consistency levels), durability (fsync or interval),"
-                    + " ttl, max-bytes and max-entries (limits per node), eviction (such as lfu, volatile-lru or none) and"
+                    + " ttl, max-bytes and max-entries (limits per node), eviction (such as lfu, volatile-lru or none),"
+                    + " compression (zstd or none) and"
                     + " events (like Redis' notify-keyspace-events); the cache 'default' always exists"),
     MAX_BYTES(
             "max-bytes",

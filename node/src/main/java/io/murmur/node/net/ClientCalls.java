@@ -337,9 +337,7 @@ final class ClientCalls {
 
     private List<CacheSettings> inClientProtocol(Collection<CacheSettings> caches) {
         return caches.stream()
-                .map(cache -> protocol < ClusterVersion.V6
-                        ? cache.withSizeLimit(cache.sizeLimit().withLegacyEviction())
-                        : cache)
+                .map(cache -> protocol < ClusterVersion.V6 ? cache.toLegacy() : cache)
                 .toList();
     }
 

@@ -145,6 +145,10 @@ public final class CallContext {
         return transactionAdmission;
     }
 
+    public ValueCompressor compressor() {
+        return new ValueCompressor(settings.caches(), environment.ring());
+    }
+
     public CallLimits limits() {
         return limits;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces the value of a proposal with a delta from the value of its parent cell, and restores it (decision 0082). A
  * {@link TypedValue.Kind#DELTA} consists of the proposed value's CRC32C, its kind, and the output of
- * {@link DeltaCodec}. Thread-safe.
+ * {@link DeltaCodec}. All three describe the {@linkplain TypedValue#storedBytes stored form}. Thread-safe.
  */
 public final class Deltas {
 
@@ -45,11 +45,11 @@ public final class Deltas {
                 || ring.version() < ClusterVersion.V6) {
             return accept;
         }
-        byte[] target = cell.bytes();
+        byte[] target = cell.value().storedBytes();
         WireWriter out = new WireWriter();
         out.writeInt(checksum(target));
-        out.writeByte(cell.value().kindCode());
-        DeltaCodec.write(out, base.bytes(), target, Math.max(MIN_COPY_BYTES, target.length / MAX_COPIES));
+        out.writeByte(cell.value().storedCode());
+        DeltaCodec.write(out, base.value().storedBytes(), target, Math.max(MIN_COPY_BYTES, target.length / MAX_COPIES));
         return out.size() > Math.min(target.length / 8 * 7, Limits.VALUE_CEILING_BYTES)
                 ? accept
                 : accept.withCell(cell.withValue(new TypedValue(TypedValue.Kind.DELTA, out.toByteArray())));
@@ -67,8 +67,10 @@ public final class Deltas {
             WireReader in = new WireReader(delta.bytes());
             int checksum = in.readInt();
             int code = in.readByte();
-            byte[] target = DeltaCodec.read(in, base.bytes(), Limits.CELL_CEILING_BYTES);
-            return checksum(target) == checksum ? accept.withCell(delta.withValue(TypedValue.of(code, target))) : null;
+            byte[] target = DeltaCodec.read(in, base.value().storedBytes(), Limits.CELL_CEILING_BYTES);
+            return checksum(target) == checksum
+                    ? accept.withCell(delta.withValue(TypedValue.ofStored(code, target)))
+                    : null;
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }

@@ -175,6 +175,10 @@ final class CasBatch {
                 break;
             }
         }
+        if (isChanged && !applied.isEmpty()) {
+            state = context.compressor()
+                    .compress(applied.getFirst().call().trace().key(), current, state);
+        }
         if (hasReads && isChanged) {
             // A client-side cache would take an earlier value for the last one, and ignore its invalidation.
             Cell last = Cell.valueOrTombstone(state, wallMillis);

@@ -287,7 +287,8 @@ final class ExecutionPhase implements Phase {
                 }
                 bytes += value.length();
                 Cell.Live cell = new Cell.Live(version, live.expiresAtMillis(), value);
-                write.setValue(context.limits().updatedCell(write.getKey(), previous, cell));
+                Cell updated = context.limits().updatedCell(write.getKey(), previous, cell);
+                write.setValue(context.compressor().compress(write.getKey(), previous, updated));
             }
             return bytes <= TransactionFunction.MAX_WRITTEN_BYTES
                     ? null

@@ -107,7 +107,7 @@ public final class WriteCoordinator {
                 requestedLevel,
                 sloppy,
                 cache,
-                new WriteCall.Value(stored, expiresAtMillis),
+                new WriteCall.Value(context.compressor().compress(key, stored), expiresAtMillis),
                 clientOrigin,
                 writeTimeoutNanos,
                 caller);
@@ -140,7 +140,7 @@ public final class WriteCoordinator {
                 request.level(),
                 false,
                 cache,
-                new WriteCall.Value(entry.value(), entry.expiresAtMillis()),
+                new WriteCall.Value(context.compressor().compress(key, entry.value()), entry.expiresAtMillis()),
                 request.origin(),
                 writeTimeoutNanos,
                 caller);

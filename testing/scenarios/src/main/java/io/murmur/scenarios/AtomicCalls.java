@@ -18,6 +18,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.NodeEnvironment;
+import io.murmur.simulation.PaddedText;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterAction.Clear;
 import io.murmur.simulation.register.RegisterAction.Delete;
@@ -222,7 +223,7 @@ final class AtomicCalls {
     }
 
     private static @Nullable String text(Cell.@Nullable Live cell) {
-        return cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8);
+        return cell == null ? null : PaddedText.decode(cell.bytes());
     }
 
     private static byte[] bytes(String text) {

@@ -103,6 +103,7 @@ final class Mutant {
                 Mutant.class,
                 ClearMutants.class,
                 ClockMutants.class,
+                CompressionMutants.class,
                 DeltaMutants.class,
                 EvictionMutants.class,
                 ExactlyOnceMutants.class,

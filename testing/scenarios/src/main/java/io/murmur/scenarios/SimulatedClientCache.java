@@ -9,7 +9,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
-import java.nio.charset.StandardCharsets;
+import io.murmur.simulation.PaddedText;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -68,7 +68,7 @@ final class SimulatedClientCache implements ChangeTracker.Listener {
         if (cell != null && cell.expiresAtMillis() <= environment.clock().wallMillis()) {
             return null;
         }
-        return new Operation.Read(cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8), value.seen());
+        return new Operation.Read(cell == null ? null : PaddedText.decode(cell.bytes()), value.seen());
     }
 
     /** Invalidates the keys and reloads them immediately, because an early read is the most likely to be stale. */

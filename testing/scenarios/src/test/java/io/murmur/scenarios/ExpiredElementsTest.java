@@ -53,7 +53,8 @@ class ExpiredElementsTest {
                         base.durability(),
                         null,
                         base.sizeLimit(),
-                        KeyEvent.parse(events)));
+                        KeyEvent.parse(events),
+                        true));
         node = cluster.replicasOf(KEY).getLast();
     }
 

@@ -5,6 +5,7 @@ import static io.murmur.scenarios.TransactionCluster.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.atomic.CasOutcome;
+import io.murmur.fixtures.SampleValues;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -14,6 +15,7 @@ import io.murmur.scenarios.TransactionCluster.Hold;
 import io.murmur.scenarios.TransactionCluster.Pending;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -94,7 +96,8 @@ class TransactionFlowControlTest {
     /** Starts a transaction that writes 1 MiB to each of some keys. */
     private static Pending<?> writeMebibytes(TransactionCluster cluster, int count) {
         List<Key> keys = keys(count);
-        Cell cell = new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(new byte[1 << 20]));
+        Cell cell = new Cell.Live(
+                Version.ZERO, Cell.NEVER, TypedValue.string(SampleValues.incompressible(new Random(1), 1 << 20)));
         return cluster.transact(FIRST, keys, view -> {
             keys.forEach(key -> view.put(key, cell));
             return true;

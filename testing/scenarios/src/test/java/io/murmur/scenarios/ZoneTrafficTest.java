@@ -69,7 +69,7 @@ class ZoneTrafficTest {
         /** Overwrites one short field in a hash of 2 kB. */
         HSET_2_KB(1, 470, 470, 470),
         /** Overwrites 10 kB of JSON with other JSON. All other values are incompressible. */
-        SET_JSON(1, 21_250, 21_300, 21_300);
+        SET_JSON(1, 5_800, 5_900, 5_900);
 
         private final int maxRoundTrips;
         private final int maxBytesOf3;

@@ -142,7 +142,11 @@ public final class HealingScenario {
                     coordinator,
                     random.nextInt(4) == 0 ? Consistency.ONE : Consistency.QUORUM,
                     key,
-                    random.nextInt(4) == 0 ? new Delete() : new Put(name + "." + remaining, ClientRequest.TTL_NONE));
+                    random.nextInt(4) == 0
+                            ? new Delete()
+                            : new Put(
+                                    name + "." + remaining + (remaining % 4 == 0 ? PaddedText.LARGE_SUFFIX : ""),
+                                    ClientRequest.TTL_NONE));
         }
 
         @Override

@@ -198,7 +198,10 @@ record RequestGenerator(
         }
 
         private Put put(long timeToLiveMillis) {
-            return new Put(client + "." + ++values, timeToLiveMillis);
+            values++;
+            // Runs with sloppy writes have no size limit that one large value would exceed.
+            boolean isLarge = values % 4 == 0 && !sloppyKeys.isEmpty();
+            return new Put(client + "." + values + (isLarge ? PaddedText.LARGE_SUFFIX : ""), timeToLiveMillis);
         }
 
         private Key keyFor(WriteLevel level) {

@@ -10,7 +10,6 @@ import io.murmur.simulation.Operation.Action;
 import io.murmur.simulation.Operation.Delete;
 import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Put;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +109,6 @@ record SimulatedCall(NodeId coordinator, Consistency level, boolean sloppy, bool
     }
 
     private static byte[] bytes(Put put) {
-        return put.value().getBytes(StandardCharsets.UTF_8);
+        return PaddedText.encode(put.value(), put.value().endsWith(PaddedText.LARGE_SUFFIX));
     }
 }

@@ -10,7 +10,6 @@ import io.murmur.simulation.Operation.Get;
 import io.murmur.simulation.Operation.Read;
 import io.murmur.simulation.Operation.Result;
 import io.murmur.simulation.Operation.Written;
-import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +78,7 @@ final class SimulatedClient extends ScriptedClient<SimulatedCall, List<Result>> 
     /** Converts a read reply to a result for the history. */
     static Read read(ClientReply.Value value) {
         Cell.Live cell = value.cell();
-        return new Read(cell == null ? null : new String(cell.bytes(), StandardCharsets.UTF_8), value.seen());
+        return new Read(cell == null ? null : PaddedText.decode(cell.bytes()), value.seen());
     }
 
     private void complete(SimulatedCall call, long invokedNanos, List<Result> results) {

@@ -11,7 +11,6 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.simulation.TagHistory.Interval;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,7 +74,7 @@ public final class TagWorkload extends AbstractWorkload {
     }
 
     private void recordRead(Key key, @Nullable TypedValue found, Interval time) {
-        String value = found == null ? null : new String(found.bytes(), StandardCharsets.UTF_8);
+        String value = found == null ? null : PaddedText.decode(found.bytes());
         history.add(new TagHistory.Read(key, value != null, value, time));
         world.count(value == null ? "entries not found" : "entries found");
         if (value != null) {
@@ -88,7 +87,7 @@ public final class TagWorkload extends AbstractWorkload {
     }
 
     private static byte[] bytes(String value) {
-        return value.getBytes(StandardCharsets.UTF_8);
+        return PaddedText.encode(value);
     }
 
     /** Runs one random operation at a time. */

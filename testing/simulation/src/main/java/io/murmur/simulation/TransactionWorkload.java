@@ -18,7 +18,6 @@ import io.murmur.simulation.listappend.TransactionGenerator.Request;
 import io.murmur.simulation.listappend.TransactionGenerator.Shape;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,11 +164,11 @@ public final class TransactionWorkload extends AbstractWorkload {
     }
 
     private static String text(Cell cell) {
-        return cell instanceof Cell.Live live ? new String(live.bytes(), StandardCharsets.UTF_8) : "";
+        return cell instanceof Cell.Live live ? PaddedText.decode(live.bytes()) : "";
     }
 
     private static Cell live(String text) {
-        return new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(text.getBytes(StandardCharsets.UTF_8)));
+        return new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(PaddedText.encode(text)));
     }
 
     /** One request of a client. */

@@ -343,7 +343,7 @@ final class TranscriptFormatter {
     }
 
     private static String text(TypedValue value) {
-        return (value.isString() ? "" : value.kind() + " ") + quoted(new String(value.bytes(), StandardCharsets.UTF_8));
+        return (value.isString() ? "" : value.kind() + " ") + quoted(PaddedText.decode(value.bytes()));
     }
 
     private static String at(@Nullable Consistency level) {

@@ -118,6 +118,7 @@ final class Messages {
         return type.cast(
                 switch (type.getSimpleName()) {
                     case "Key" -> new Key(cache(), next(KeyKind.class), bytes(40));
+                    case "TypedValue" -> new TypedValue(next(TypedValue.Kind.class), bytes(80));
                     case "NodeId" -> new NodeId(random.nextLong(), number());
                     case "EndpointState" -> endpointState();
                     case "Ring" -> ring();
@@ -313,9 +314,7 @@ final class Messages {
         List<List<NodeId>> owners =
                 IntStream.range(0, partitions).mapToObj(planned::owners).toList();
         Map<String, CacheSettings> caches = new TreeMap<>();
-        list(upTo(3), () -> next(CacheSettings.class))
-                .forEach(cache -> caches.put(
-                        cache.name(), cache.withSizeLimit(cache.sizeLimit().withLegacyEviction())));
+        list(upTo(3), () -> next(CacheSettings.class)).forEach(cache -> caches.put(cache.name(), cache.toLegacy()));
         Ring stable = new Ring(number(), partitions, replicas, members, owners);
         return inTransition(stable, nextExcept(RingChange.class, RingChange.TestOnly.class))
                 .withFenced(list(upTo(2), () -> next(Member.class)))

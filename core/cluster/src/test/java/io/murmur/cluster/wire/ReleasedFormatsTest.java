@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.murmur.model.Key;
+import io.murmur.model.TypedValue;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Handshake;
@@ -169,6 +170,10 @@ class ReleasedFormatsTest {
                 case Key key -> {
                     variants.add(field + " key");
                     add(field, List.of(key.cache(), key.bytes()));
+                }
+                case TypedValue typed -> {
+                    addType(field, typed);
+                    add(field, List.of(typed.kind(), typed.bytes()));
                 }
                 case Ring ring ->
                     add(

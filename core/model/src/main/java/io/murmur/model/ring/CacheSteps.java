@@ -43,7 +43,7 @@ public final class CacheSteps {
                 throw new RingSteps.Refused("the limit of " + MAX_CACHES + " caches is reached; drop one first");
             }
             ReplicationSteps.checkCacheFactor(ring, name, create.settings().replicas());
-            checkPolicy(ring, create.settings());
+            checkVersion(ring, create.settings());
             caches.put(name, create.settings());
         } else if (change instanceof CacheChange.Alter alter) {
             CacheSettings existing = requireExisting(previous, name);
@@ -54,7 +54,7 @@ public final class CacheSteps {
                 throw new RingSteps.Refused("cache '" + name + "' has " + existing.replicas()
                         + " replicas; change that number with 'murmur replicas'");
             }
-            checkPolicy(ring, alter.settings());
+            checkVersion(ring, alter.settings());
             caches.put(name, alter.settings());
         } else if (change instanceof CacheChange.Close) {
             requireExisting(previous, name);
@@ -104,7 +104,10 @@ public final class CacheSteps {
         return existing;
     }
 
-    private static void checkPolicy(Ring ring, CacheSettings cache) throws RingSteps.Refused {
+    private static void checkVersion(Ring ring, CacheSettings cache) throws RingSteps.Refused {
+        if (!cache.isCompressed()) {
+            ClusterVersion.require(ring, ClusterVersion.V6, "the compression setting");
+        }
         CacheSizeLimit limit = cache.sizeLimit();
         if (!limit.hasLegacyEviction()) {
             ClusterVersion.require(

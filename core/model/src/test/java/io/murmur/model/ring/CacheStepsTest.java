@@ -95,6 +95,23 @@ class CacheStepsTest {
     }
 
     @Test
+    void rejectsCompressionSettingUntilAllNodesAreUpgraded() {
+        CacheSettings plain = new CacheSettings(
+                CACHE.name(),
+                CACHE.replicas(),
+                CACHE.readLevel(),
+                CACHE.writeLevel(),
+                CACHE.durability(),
+                CACHE.timeToLive(),
+                CACHE.sizeLimit(),
+                CACHE.events(),
+                false);
+
+        assertRejected(RING.withVersion(ClusterVersion.V5), new CacheChange.Create(plain), "compression");
+        assertThat(plain.toLegacy()).isEqualTo(CACHE);
+    }
+
+    @Test
     void rejectsNewEvictionPolicyUntilAllNodesAreUpgraded() throws RingSteps.Refused {
         CacheSettings volatileLru =
                 CACHE.withSizeLimit(new CacheSizeLimit(100, Long.MAX_VALUE, CacheSizeLimit.Eviction.VOLATILE_LRU));

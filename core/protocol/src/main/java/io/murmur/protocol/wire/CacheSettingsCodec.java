@@ -34,6 +34,9 @@ final class CacheSettingsCodec {
     /** Flag in the eviction byte: the letters of the keyspace events follow. */
     private static final int WITH_EVENTS = 0x40;
 
+    /** Flag in the eviction byte: compression is disabled. From cluster version 6. */
+    private static final int UNCOMPRESSED = 0x20;
+
     /** Maximum length of a {@code notify-keyspace-events} string. */
     private static final int MAX_LETTERS = 32;
 
@@ -75,7 +78,7 @@ final class CacheSettingsCodec {
         out.writeVarint(timeToLive == null ? 0 : timeToLive.toMillis());
         out.writeVarint(cache.sizeLimit().maxBytes());
         out.writeVarint(cache.sizeLimit().maxEntries());
-        int eviction = EVICTIONS.indexOf(cache.sizeLimit().eviction());
+        int eviction = EVICTIONS.indexOf(cache.sizeLimit().eviction()) | (cache.isCompressed() ? 0 : UNCOMPRESSED);
         if (cache.events().isEmpty()) {
             out.writeByte(eviction);
         } else {
@@ -96,11 +99,13 @@ final class CacheSettingsCodec {
             long maxBytes = in.readVarint();
             long maxEntries = in.readVarint();
             int eviction = in.readByte();
-            CacheSizeLimit sizeLimit =
-                    new CacheSizeLimit(maxBytes, maxEntries, byCode(EVICTIONS, eviction & ~WITH_EVENTS));
+            CacheSizeLimit sizeLimit = new CacheSizeLimit(
+                    maxBytes, maxEntries, byCode(EVICTIONS, eviction & ~(WITH_EVENTS | UNCOMPRESSED)));
             Duration timeToLive = ttlMillis == 0 ? null : Duration.ofMillis(ttlMillis);
             Set<KeyEvent> events = (eviction & WITH_EVENTS) == 0 ? Set.of() : KeyEvent.parse(in.readText(MAX_LETTERS));
-            return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events);
+            boolean isCompressed = (eviction & UNCOMPRESSED) == 0;
+            return new CacheSettings(
+                    name, replicas, readLevel, writeLevel, durability, timeToLive, sizeLimit, events, isCompressed);
         } catch (IllegalArgumentException e) {
             throw new MalformedException("invalid cache definition: " + e.getMessage());
         }

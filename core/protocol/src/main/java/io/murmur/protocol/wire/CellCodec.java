@@ -23,7 +23,7 @@ public final class CellCodec {
     /** Tag that precedes an internally rewritten cell. The version of the key's last change follows the tag. */
     private static final int REWRITE = 4;
 
-    /** Tag that precedes a value other than a string. The code of its kind follows the tag. */
+    /** Tag that precedes a value other than an uncompressed string. Its {@link TypedValue#storedCode} follows. */
     private static final int TYPED = 5;
 
     /** Tag that precedes an {@linkplain Cell#isUnsettled unsettled} cell. Only in files, from cluster version 6. */
@@ -126,6 +126,7 @@ public final class CellCodec {
         return interned;
     }
 
+    /** Writes a cell with its value in the stored form, which clients cannot read if it is compressed. */
     public static void writeCell(WireWriter out, @Nullable Cell cell) {
         if (cell != null && cell.isRewrite()) {
             out.writeByte(REWRITE);
@@ -137,9 +138,9 @@ public final class CellCodec {
             out.writeByte(TOMBSTONE);
             writeVersion(out, tombstone.version());
         } else if (cell instanceof Cell.Live live) {
-            if (!live.value().isString()) {
+            if (live.value().storedCode() != 0) {
                 out.writeByte(TYPED);
-                out.writeByte(live.value().kindCode());
+                out.writeByte(live.value().storedCode());
             }
             boolean expires = live.expiresAtMillis() != Cell.NEVER;
             out.writeByte(expires ? LIVE_WITH_EXPIRY : LIVE);
@@ -147,7 +148,7 @@ public final class CellCodec {
             if (expires) {
                 out.writeLong(live.expiresAtMillis());
             }
-            out.writeBytes(live.bytes(), maxBytes(live.kind()));
+            out.writeBytes(live.value().storedBytes(), maxBytes(live.kind()));
         } else {
             throw new IllegalStateException("unknown cell type: " + cell);
         }
@@ -190,12 +191,12 @@ public final class CellCodec {
             rewritten = readVersion(in);
             tag = in.readByte();
         }
-        TypedValue.Kind kind = TypedValue.Kind.STRING;
+        int code = 0;
         if (tag == TYPED) {
-            kind = readKind(in);
+            code = in.readByte();
             tag = in.readByte();
         }
-        if (tag != LIVE && tag != LIVE_WITH_EXPIRY && (tag != TOMBSTONE || kind != TypedValue.Kind.STRING)) {
+        if (tag != LIVE && tag != LIVE_WITH_EXPIRY && (tag != TOMBSTONE || code != 0)) {
             throw new MalformedException("unknown kind of cell: " + tag);
         }
         Version version = readVersion(in);
@@ -207,15 +208,24 @@ public final class CellCodec {
             return new Cell.Tombstone(version, lastChange);
         }
         long expiresAtMillis = tag == LIVE ? Cell.NEVER : in.readLong();
-        TypedValue value = new TypedValue(kind, in.readBytes(maxBytes(kind)));
-        return new Cell.Live(version, expiresAtMillis, value, lastChange);
+        byte[] stored = in.readBytes(maxBytes(kindOf(code & ~TypedValue.COMPRESSED_FLAG)));
+        return new Cell.Live(version, expiresAtMillis, storedValue(code, stored), lastChange);
+    }
+
+    /** Like {@link TypedValue#ofStored}, but throws {@link MalformedException}. */
+    public static TypedValue storedValue(int code, byte[] stored) {
+        try {
+            return TypedValue.ofStored(code, stored);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
+        }
     }
 
     private static int maxBytes(TypedValue.Kind kind) {
         return kind == TypedValue.Kind.LOCK ? Limits.CELL_CEILING_BYTES : Limits.VALUE_CEILING_BYTES;
     }
 
-    /** Writes a value that is not part of a cell. */
+    /** Writes a value that is not part of a cell, in uncompressed form. */
     public static void writeValue(WireWriter out, TypedValue value) {
         out.writeByte(value.kindCode());
         out.writeBytes(value.bytes(), Limits.VALUE_CEILING_BYTES);
@@ -223,12 +233,12 @@ public final class CellCodec {
 
     @Wire.Reader
     public static TypedValue readValue(WireReader in) {
-        return new TypedValue(readKind(in), in.readBytes(Limits.VALUE_CEILING_BYTES));
+        return new TypedValue(kindOf(in.readByte()), in.readBytes(Limits.VALUE_CEILING_BYTES));
     }
 
-    private static TypedValue.Kind readKind(WireReader in) {
+    private static TypedValue.Kind kindOf(int code) {
         try {
-            return TypedValue.Kind.of(in.readByte());
+            return TypedValue.Kind.of(code);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }

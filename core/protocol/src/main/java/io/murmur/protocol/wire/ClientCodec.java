@@ -30,12 +30,17 @@ final class ClientCodec {
     private ClientCodec() {}
 
     static void writeValue(WireWriter out, ClientReply.Value value) {
-        CellCodec.writeCell(out, value.cell());
-        if (value.cell() == null) {
+        Cell.Live cell = value.cell();
+        CellCodec.writeCell(
+                out,
+                cell != null && cell.value().isCompressed()
+                        ? cell.withValue(cell.value().withBytes(cell.bytes()))
+                        : cell);
+        if (cell == null) {
             FieldCodec.writeOptionalVersion(out, value.seen());
         }
         out.writeCount(value.responses(), MAX_MEMBERS);
-        if (value.cell() != null) {
+        if (cell != null) {
             TagCodec.write(out, value.tags());
         }
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *  10  cache name, as a dictionary index
  *  12  key length, unsettled flag, key kind, layout, value length, whether the value has a kind byte
  *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value,
- *      kind (except for strings), padding
+ *      kind (except for uncompressed strings), padding
  * </pre>
  *
  * <p>A 100-byte value with a 24-byte key takes 152 bytes of heap in one object, instead of 224 bytes in five objects
@@ -54,7 +54,7 @@ public final class PackedCells {
     private static final int VALUE_SHIFT = 19;
     private static final int VALUE_MASK = (1 << 12) - 1;
 
-    /** Set if the value is not a string. The code of its kind then follows it. */
+    /** Set if the value is not an uncompressed string. Its {@link TypedValue#storedCode} then follows it. */
     private static final int TYPED = 1 << 31;
 
     private static final int TOMBSTONE = 0;
@@ -151,14 +151,20 @@ public final class PackedCells {
         return length >= 0 && length <= capacity && capacity - length <= capacity / 4;
     }
 
-    /** Returns whether a record and a cell have equal values, ignoring versions. */
+    /** Returns whether a record and a cell have the same stored value, ignoring versions. */
     public static boolean hasValue(byte[] packed, Cell cell) {
         int state = state(packed);
         int from = valueAt(state);
         return layout(state) != TOMBSTONE
                 && cell instanceof Cell.Live live
-                && kindCode(packed, state) == live.value().kindCode()
-                && Arrays.equals(packed, from, from + valueLength(state), live.bytes(), 0, live.bytes().length);
+                && storedCode(packed, state) == live.value().storedCode()
+                && Arrays.equals(
+                        packed,
+                        from,
+                        from + valueLength(state),
+                        live.value().storedBytes(),
+                        0,
+                        live.value().storedBytes().length);
     }
 
     /** Returns the offset at which a record's key ends. Reads only the first {@link #BODY_AT} bytes. */
@@ -178,12 +184,12 @@ public final class PackedCells {
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.isRewrite() ? -1 : BODY_AT + key.bytes().length;
             case Cell.Live live ->
-                live.bytes().length > MAX_PACKED_VALUE_BYTES
+                live.value().storedBytes().length > MAX_PACKED_VALUE_BYTES
                         ? -1
                         : bodyAt(layoutOf(live))
                                 + key.bytes().length
-                                + live.bytes().length
-                                + (live.value().isString() ? 0 : 1);
+                                + live.value().storedBytes().length
+                                + (live.value().storedCode() == 0 ? 0 : 1);
         };
     }
 
@@ -214,9 +220,9 @@ public final class PackedCells {
         if (node < 0 || cache < 0 || changedBy < 0) {
             return false;
         }
-        int typed = cell instanceof Cell.Live live && !live.value().isString() ? TYPED : 0;
+        int typed = cell instanceof Cell.Live live && live.value().storedCode() != 0 ? TYPED : 0;
         int unsettled = cell.isUnsettled() ? UNSETTLED : 0;
-        int valueBytes = cell instanceof Cell.Live live ? live.bytes().length : 0;
+        int valueBytes = cell instanceof Cell.Live live ? live.value().storedBytes().length : 0;
         byte[] name = key.bytes();
 
         int at = bodyAt(layout);
@@ -237,9 +243,9 @@ public final class PackedCells {
                 LONG.set(packed, LAST_CHANGE_AT, live.lastChange().timestamp());
                 SHORT.set(packed, LAST_CHANGE_AT + NODE_AT, (short) changedBy);
             }
-            System.arraycopy(live.bytes(), 0, packed, at + name.length, valueBytes);
+            System.arraycopy(live.value().storedBytes(), 0, packed, at + name.length, valueBytes);
             if (typed != 0) {
-                packed[at + name.length + valueBytes] = (byte) live.value().kindCode();
+                packed[at + name.length + valueBytes] = (byte) live.value().storedCode();
             }
         }
         return true;
@@ -274,7 +280,7 @@ public final class PackedCells {
         return new Cell.Live(
                 version,
                 expiry,
-                TypedValue.of(kindCode(packed, state), bytes),
+                TypedValue.ofStored(storedCode(packed, state), bytes),
                 layout == REWRITE ? version(packed, LAST_CHANGE_AT) : version,
                 isUnsettled);
     }
@@ -365,7 +371,14 @@ public final class PackedCells {
                 ? ARRAY_HEADER_BYTES + packed.length
                 : UNPACKED_OVERHEAD_BYTES
                         + ((Unpacked) record).key.bytes().length
-                        + ((Unpacked) record).cell.weightBytes();
+                        + storedWeightBytes(((Unpacked) record).cell);
+    }
+
+    /** Like {@link Cell#weightBytes}, but counts a compressed value at its compressed size. */
+    public static int storedWeightBytes(Cell cell) {
+        return cell instanceof Cell.Live live
+                ? cell.weightBytes() - live.value().length() + live.value().storedBytes().length
+                : cell.weightBytes();
     }
 
     /** Returns whether a record is a value of this cache that is not newer than a timestamp. */
@@ -385,7 +398,7 @@ public final class PackedCells {
         return (state >>> LAYOUT_SHIFT) & LAYOUT_MASK;
     }
 
-    private static int kindCode(byte[] packed, int state) {
+    private static int storedCode(byte[] packed, int state) {
         return (state & TYPED) == 0 ? 0 : packed[valueAt(state) + valueLength(state)];
     }
 

@@ -64,7 +64,7 @@ public final class Memtable {
             index.replace(key, record);
             bytes += weight(record) - weight(existing);
         }
-        largestCellBytes = Math.max(largestCellBytes, cell.weightBytes());
+        largestCellBytes = Math.max(largestCellBytes, PackedCells.storedWeightBytes(cell));
         oldestSegment = Math.min(oldestSegment, segment);
         minDeletionTime = Math.min(minDeletionTime, TombstoneTimes.deletionTimeOf(cell));
         return cell;

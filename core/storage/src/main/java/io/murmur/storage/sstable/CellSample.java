@@ -37,7 +37,7 @@ public record CellSample(long strideBytes, List<Point> points) {
 
         public static Point of(Key key, Cell cell) {
             return cell instanceof Cell.Live live
-                    ? new Point(key, cell.version(), live.value().length(), live.expiresAtMillis())
+                    ? new Point(key, cell.version(), live.value().storedBytes().length, live.expiresAtMillis())
                     : new Point(key, cell.version(), 0, Cell.NEVER);
         }
 

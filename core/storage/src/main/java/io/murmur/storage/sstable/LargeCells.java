@@ -2,6 +2,7 @@ package io.murmur.storage.sstable;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Limits;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.MalformedException;
@@ -26,6 +27,9 @@ final class LargeCells {
     /** First byte of a row whose value is split. No encoded cell starts with it. */
     private static final byte SPLIT_MARKER = 0x7F;
 
+    /** Replaces {@link #SPLIT_MARKER} if the value is compressed. */
+    private static final byte COMPRESSED_MARKER = 0x7E;
+
     private static final byte[] EMPTY_VALUE = {};
 
     private LargeCells() {}
@@ -37,12 +41,12 @@ final class LargeCells {
 
     /** Encodes a cell into a row, and stores a large value as separate records. */
     static void write(WireWriter row, Cell cell, Store store) {
-        if (!(cell instanceof Cell.Live live) || live.value().length() <= PART_BYTES) {
+        if (!(cell instanceof Cell.Live live) || live.value().storedBytes().length <= PART_BYTES) {
             CellCodec.writeStoredCell(row, cell);
             return;
         }
-        byte[] value = live.bytes();
-        row.writeByte(SPLIT_MARKER);
+        byte[] value = live.value().storedBytes();
+        row.writeByte(live.value().isCompressed() ? COMPRESSED_MARKER : SPLIT_MARKER);
         CellCodec.writeStoredCell(row, live.withValue(live.value().withBytes(EMPTY_VALUE)));
         row.writeCount(value.length, Limits.CELL_CEILING_BYTES);
         for (int from = 0; from < value.length; from += PART_BYTES) {
@@ -54,22 +58,26 @@ final class LargeCells {
     /** Reads the cell of a row. */
     static Cell read(byte[] row, Store store) {
         WireReader in = new WireReader(row);
-        if (row.length == 0 || row[0] != SPLIT_MARKER) {
+        if (!isSplit(row)) {
             return CellCodec.readStoredCell(in);
         }
-        in.readByte();
+        int flag = in.readByte() == COMPRESSED_MARKER ? TypedValue.COMPRESSED_FLAG : 0;
         Cell.Live cell = (Cell.Live) CellCodec.readStoredCell(in);
         byte[] value = new byte[in.readCount(Limits.CELL_CEILING_BYTES)];
         for (int from = 0; from < value.length; from += PART_BYTES) {
             store.get(in.readVarint(), new Part(value, from));
         }
-        return cell.withValue(cell.value().withBytes(value));
+        return cell.withValue(CellCodec.storedValue(cell.value().kindCode() | flag, value));
+    }
+
+    private static boolean isSplit(byte[] row) {
+        return row.length > 0 && (row[0] == SPLIT_MARKER || row[0] == COMPRESSED_MARKER);
     }
 
     /** Reads the version of a row's cell, without loading a split value. */
     static Version readVersion(byte[] row) {
         WireReader in = new WireReader(row);
-        if (row.length > 0 && row[0] == SPLIT_MARKER) {
+        if (isSplit(row)) {
             in.readByte();
         }
         return CellCodec.readStoredCell(in).version();

@@ -4,6 +4,7 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Invariants;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
@@ -96,7 +97,7 @@ public final class SsTableWriter {
         try {
             LargeCells.write(row, entry.cell(), image.db().getStore());
             sink.put(key, row.toByteArray());
-            image.onWritten(key.length + entry.cell().weightBytes());
+            image.onWritten(key.length + PackedCells.storedWeightBytes(entry.cell()));
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
         }
@@ -106,7 +107,7 @@ public final class SsTableWriter {
         lastSlot = entry.key().slot();
         greatestTimestamp =
                 Timestamps.max(greatestTimestamp, entry.cell().version().timestamp());
-        largestCellBytes = Math.max(largestCellBytes, entry.cell().weightBytes());
+        largestCellBytes = Math.max(largestCellBytes, PackedCells.storedWeightBytes(entry.cell()));
         tombstoneTimes.add(entry.key().slot(), entry.cell());
         caches.add(entry);
         sample.add(entry);

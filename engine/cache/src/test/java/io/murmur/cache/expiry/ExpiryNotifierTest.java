@@ -45,7 +45,15 @@ class ExpiryNotifierTest {
     private static CacheSettings cache(String name, Set<KeyEvent> events) {
         CacheSettings defaults = CacheSettings.named(name);
         return new CacheSettings(
-                name, 3, Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null, defaults.sizeLimit(), events);
+                name,
+                3,
+                Consistency.QUORUM,
+                Consistency.QUORUM,
+                Durability.FSYNC,
+                null,
+                defaults.sizeLimit(),
+                events,
+                true);
     }
 
     @BeforeEach

@@ -214,6 +214,6 @@ public final class StringValue implements StoredCollection {
     public TypedValue encode() {
         isChanged = false;
         isShared = true;
-        return paged == null ? TypedValue.string(flat) : paged.root().encode();
+        return paged == null ? TypedValue.editedString(flat) : paged.root().encode();
     }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cache's settings and one node's usage statistics. Backup manifests also contain it.
  *
+ * @param compression empty if the source is release 0.2.0
  * @param size null if neither the cache nor the node has a size limit
  */
 public record CacheStatus(
@@ -27,6 +28,7 @@ public record CacheStatus(
         String durability,
         @Nullable Double timeToLiveSeconds,
         String events,
+        String compression,
         long hits,
         long misses,
         long expired,
@@ -82,6 +84,7 @@ public record CacheStatus(
                 cache.durability().name().toLowerCase(Locale.ROOT),
                 timeToLive == null ? null : timeToLive.toMillis() / 1e3,
                 KeyEvent.letters(cache.events()),
+                cache.isCompressed() ? "zstd" : "none",
                 usage.hits(),
                 usage.misses(),
                 usage.expired(),

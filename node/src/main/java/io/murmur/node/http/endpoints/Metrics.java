@@ -463,11 +463,11 @@ final class Metrics implements HttpEndpointGroup {
                 new Series<>(scrape, Counters.sum(SyncCounter.class, Lists.transform(samples, Sample::sync)));
         series.counter(
                 "murmur_sync_received_bytes_total",
-                "Bytes pulled from other nodes for repair or bootstrap.",
+                "Uncompressed bytes pulled from other nodes for repair or bootstrap.",
                 SyncCounter.BYTES_RECEIVED);
         series.counter(
                 "murmur_sync_sent_bytes_total",
-                "Bytes served to other nodes for repair or bootstrap.",
+                "Uncompressed bytes served to other nodes for repair or bootstrap.",
                 SyncCounter.BYTES_SENT);
         series.counter(
                 "murmur_sync_received_entries_total",
@@ -508,7 +508,7 @@ final class Metrics implements HttpEndpointGroup {
                 SyncCounter.ENTRIES_PUSHED);
         series.counter(
                 "murmur_sync_pushed_bytes_total",
-                "Bytes pushed to other replicas by repair.",
+                "Uncompressed bytes pushed to other replicas by repair.",
                 SyncCounter.BYTES_PUSHED);
         series.counter(
                 "murmur_sync_taken_entries_total",

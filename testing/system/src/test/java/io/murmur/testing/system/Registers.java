@@ -8,6 +8,7 @@ import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.MurmurException;
 import io.murmur.client.RequestOptions;
+import io.murmur.fixtures.SampleValues;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,7 +36,7 @@ final class Registers {
     Registers(MurmurClient client, String prefix, int keys, int valueBytes) {
         this.cache = client.cache("default", Codec.string(), Codec.string());
         this.prefix = prefix;
-        this.padding = " ".repeat(valueBytes);
+        this.padding = " " + SampleValues.text(1, valueBytes);
         this.acknowledged = new AtomicLongArray(keys);
     }
 
@@ -58,7 +59,7 @@ final class Registers {
         long expected = acknowledged.get(key);
         long found;
         try {
-            found = Long.parseLong(cache.get(prefix + key, QUORUM).orElse("0").strip());
+            found = Long.parseLong(cache.get(prefix + key, QUORUM).orElse("0").split(" ", 2)[0]);
         } catch (MurmurException e) {
             return false;
         }

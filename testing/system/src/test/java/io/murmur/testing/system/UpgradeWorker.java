@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
+import io.murmur.fixtures.SampleValues;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,7 +36,7 @@ final class UpgradeWorker {
     private static final Duration SHORT_PAUSE = Duration.ofMillis(30);
     private static final Duration LONG_PAUSE = Duration.ofMillis(400);
     private static final int ROUNDS_PER_REPORT = 10;
-    private static final String PADDING = "x".repeat(5_000);
+    private static final String PADDING = SampleValues.text(1, 5_000);
 
     private final String name;
     private final Cache<String, String> cache;

@@ -181,6 +181,6 @@ final class StringUpdates {
     static <R> Update<R> putKeepingTtl(
             Cell.@Nullable Live current, long now, Expiry defaultExpiry, byte[] next, R reply) {
         return new Update.Put<>(
-                TypedValue.string(next), new Expiry.KeepTtl(defaultExpiry).expiresAtMillis(current, now), reply);
+                TypedValue.editedString(next), new Expiry.KeepTtl(defaultExpiry).expiresAtMillis(current, now), reply);
     }
 }

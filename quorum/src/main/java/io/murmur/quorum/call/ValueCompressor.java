@@ -1,0 +1,40 @@
+package io.murmur.quorum.call;
+
+import io.murmur.cluster.RingSource;
+import io.murmur.model.CacheSettings;
+import io.murmur.model.Cell;
+import io.murmur.model.Key;
+import io.murmur.model.SystemCache;
+import io.murmur.model.TypedValue;
+import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterVersion;
+import org.jspecify.annotations.Nullable;
+
+/** Compresses the values that a coordinator writes, if their cache and the cluster version allow it (decision 0083). */
+public record ValueCompressor(Caches caches, RingSource ring) {
+
+    /** Returns a new value in the form in which replicas store it. */
+    public TypedValue compress(Key key, TypedValue value) {
+        return shouldCompress(key, value) ? value.compress() : value;
+    }
+
+    /** Compresses the value of a new cell. If the previous cell has the same value, reuses its stored form instead. */
+    public Cell compress(Key key, @Nullable Cell previous, Cell next) {
+        if (!(next instanceof Cell.Live live) || !shouldCompress(key, live.value())) {
+            return next;
+        }
+        TypedValue value = live.value();
+        return live.withValue(
+                previous instanceof Cell.Live old && old.value().equals(value) ? old.value() : value.compress());
+    }
+
+    private boolean shouldCompress(Key key, TypedValue value) {
+        if (!value.isCompressionCandidate() || ring.current().version() < ClusterVersion.V6) {
+            return false;
+        }
+        // Internal records change too often. Pages never change.
+        String name = SystemCache.isPage(key) ? SystemCache.parentOf(key.cache()) : key.cache();
+        CacheSettings cache = caches.getForClient(name);
+        return cache != null && cache.isCompressed();
+    }
+}
