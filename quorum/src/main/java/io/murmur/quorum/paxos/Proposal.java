@@ -54,15 +54,8 @@ record Proposal(
     }
 
     PeerRequest.Accept request(long id, ReplicaPlan plan, long deadlineNanos, Key key) {
+        boolean isCompact = plan.ring().version() >= ClusterVersion.V6;
         return new PeerRequest.Accept(
-                id,
-                plan.epoch(),
-                deadlineNanos,
-                key,
-                cell,
-                ancestry,
-                next,
-                basis,
-                isBlind() && plan.ring().version() >= ClusterVersion.V6);
+                id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis, isBlind() && isCompact, isCompact);
     }
 }

@@ -112,6 +112,7 @@ class BlindWriteTest {
                         List.of(new ProposalRecord(cell.version(), BOUND)),
                         null,
                         Digest.of(new Cell.Tombstone(BOUND)),
+                        true,
                         true));
 
         assertThat(bench.lastTo(SECOND, PeerReply.class))
@@ -184,7 +185,7 @@ class BlindWriteTest {
         bench.storage.isInMemory = true;
 
         bench.put("serial", Consistency.SERIAL);
-        assertThat(accept().isBlind()).isFalse();
+        assertThat(accept().sinceVersion()).isEqualTo(ClusterVersion.V5);
         assertThat(bench.batches).isEmpty();
 
         bench.put("plain", Consistency.QUORUM);

@@ -299,6 +299,7 @@ final class ExactlyOnceMutants {
                 links,
                 it.next(),
                 it.basis(),
-                it.isBlind());
+                it.isBlind(),
+                it.isCompact());
     }
 }

@@ -204,7 +204,8 @@ final class RingChangeMutants {
                         accept.links(),
                         accept.next(),
                         accept.basis(),
-                        accept.isBlind());
+                        accept.isBlind(),
+                        accept.isCompact());
         };
     }
 

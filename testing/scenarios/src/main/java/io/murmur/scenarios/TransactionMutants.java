@@ -221,7 +221,8 @@ final class TransactionMutants {
                                 it.links(),
                                 it.next(),
                                 it.basis(),
-                                it.isBlind());
+                                it.isBlind(),
+                                it.isCompact());
                     }
                     return request;
                 }

@@ -53,11 +53,11 @@ class ZoneTrafficTest {
         /** Overwrites 100 bytes. */
         SET(1, 510, 560, 560),
         /** Increments an existing counter. */
-        INCR(1, 400, 400, 400),
+        INCR(1, 300, 300, 300),
         /** Creates a key with 16 bytes. */
-        SET_NX(1, 380, 380, 380),
+        SET_NX(1, 330, 330, 330),
         /** Overwrites the only field of a hash. */
-        HSET(1, 460, 460, 460),
+        HSET(1, 360, 360, 360),
         /** Runs {@link #HSET}, {@link #INCR} and {@link #SET} on three keys. */
         MULTI(4, 4_550, 5_870, 6_660),
         /** Like {@link #MULTI}, and creates a hash at an undeclared key. */
@@ -65,9 +65,9 @@ class ZoneTrafficTest {
         /** Overwrites 20 values of 100 bytes. */
         MSET(4, 21_590, 23_070, 29_920),
         /** Sets the TTL of 10 kB. */
-        EXPIRE_10_KB(1, 400, 400, 400),
+        EXPIRE_10_KB(1, 290, 290, 290),
         /** Overwrites one short field in a hash of 2 kB. */
-        HSET_2_KB(1, 470, 470, 470),
+        HSET_2_KB(1, 370, 370, 370),
         /** Overwrites 10 kB of JSON with other JSON. All other values are incompressible. */
         SET_JSON(1, 5_800, 5_900, 5_900);
 

@@ -158,8 +158,9 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      *     promises the ballot, and accepts only if it has no newer cell.
      * @param isBlind whether the proposal has only puts and deletes. The replica then uses the durability of the cache,
      *     and compares only the version of the basis, which may be an upper bound.
+     * @param isCompact whether to use the shorter wire format of cluster version 6; always true for a blind proposal
      */
-    @Wire({Accept.TYPE_PLAIN, Accept.TYPE_CONDITIONAL, Accept.TYPE_BLIND})
+    @Wire({Accept.TYPE_PLAIN, Accept.TYPE_CONDITIONAL, Accept.TYPE_COMPACT})
     record Accept(
             long id,
             long epoch,
@@ -169,11 +170,17 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             List<PeerReply.ProposalRecord> links,
             @Nullable Version next,
             @Nullable Digest basis,
-            boolean isBlind)
+            boolean isBlind,
+            boolean isCompact)
             implements Store {
         public static final int TYPE_PLAIN = 35;
         public static final int TYPE_CONDITIONAL = 39;
-        public static final int TYPE_BLIND = 99;
+        public static final int TYPE_COMPACT = 99;
+
+        /** Selects the compact format for a blind proposal, which has no other. */
+        public Accept {
+            isCompact |= isBlind;
+        }
 
         /** Creates a request whose cell may depend on the previous value. */
         public Accept(
@@ -185,7 +192,7 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
                 List<PeerReply.ProposalRecord> links,
                 @Nullable Version next,
                 @Nullable Digest basis) {
-            this(id, epoch, deadlineNanos, key, cell, links, next, basis, false);
+            this(id, epoch, deadlineNanos, key, cell, links, next, basis, false, false);
         }
 
         /** Creates a request whose ballot a majority has promised. */
@@ -202,12 +209,12 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
 
         /** Returns this request without its condition. */
         public Accept unconditional() {
-            return new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
+            return new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind, isCompact);
         }
 
         /** Returns this request with another cell. */
         public Accept withCell(Cell newCell) {
-            return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, basis, isBlind);
+            return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, basis, isBlind, isCompact);
         }
 
         /** Returns whether the cell's value is a delta from the parent cell, which the first link names. */
@@ -217,13 +224,13 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
 
         @Override
         public int sinceVersion() {
-            return isBlind || hasDelta() ? ClusterVersion.V6 : ClusterVersion.V5;
+            return isCompact || hasDelta() ? ClusterVersion.V6 : ClusterVersion.V5;
         }
 
         /** Returns the code of the wire format that this message needs. */
         public int typeCode() {
-            if (isBlind) {
-                return TYPE_BLIND;
+            if (isCompact) {
+                return TYPE_COMPACT;
             }
             return basis == null ? TYPE_PLAIN : TYPE_CONDITIONAL;
         }

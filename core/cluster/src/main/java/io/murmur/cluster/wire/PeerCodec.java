@@ -24,13 +24,15 @@ import io.murmur.protocol.wire.RingCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the parts of messages between nodes that do not follow the rules of {@link Wire}. */
 final class PeerCodec {
-    // The flags of a blind proposal.
+    // The flags of a compact proposal.
     private static final int IS_CONDITIONAL = 1;
     private static final int HAS_IMPLIED_LINK = 2;
+    private static final int IS_BLIND = 4;
 
     // The flags of a promise.
     private static final int IS_SETTLED = 1;
@@ -86,8 +88,8 @@ final class PeerCodec {
     }
 
     static void writeAccept(WireWriter out, PeerRequest.Accept accept) {
-        if (accept.isBlind()) {
-            writeBlindAccept(out, accept);
+        if (accept.isCompact()) {
+            writeCompactAccept(out, accept);
             return;
         }
         writeLinks(out, accept.links());
@@ -100,8 +102,8 @@ final class PeerCodec {
     @Wire.Reader
     static PeerRequest.Accept readAccept(
             WireReader in, int typeCode, long id, long epoch, long deadlineNanos, Key key, Cell cell) {
-        if (typeCode == PeerRequest.Accept.TYPE_BLIND) {
-            return readBlindAccept(in, id, epoch, deadlineNanos, key, cell);
+        if (typeCode == PeerRequest.Accept.TYPE_COMPACT) {
+            return readCompactAccept(in, id, epoch, deadlineNanos, key, cell);
         }
         List<PeerReply.ProposalRecord> links = readLinks(in);
         Version next = FieldCodec.readOptionalVersion(in);
@@ -109,15 +111,17 @@ final class PeerCodec {
         return new PeerRequest.Accept(id, epoch, deadlineNanos, key, cell, links, next, basis);
     }
 
-    /** Writes a blind proposal. Its only link usually leads from the cell to the basis, and is then abbreviated. */
-    private static void writeBlindAccept(WireWriter out, PeerRequest.Accept accept) {
+    /** Writes a compact proposal. Its only link usually leads from the cell to the basis, and is then abbreviated. */
+    private static void writeCompactAccept(WireWriter out, PeerRequest.Accept accept) {
         Digest basis = accept.basis();
         List<PeerReply.ProposalRecord> links = accept.links();
         boolean hasImpliedLink = basis != null
                 && links.size() == 1
                 && links.get(0).version().equals(accept.cell().version())
-                && basis.version().equals(links.get(0).basis());
-        out.writeByte((basis == null ? 0 : IS_CONDITIONAL) | (hasImpliedLink ? HAS_IMPLIED_LINK : 0));
+                && Objects.equals(parentOf(basis), links.get(0).basis());
+        out.writeByte((basis == null ? 0 : IS_CONDITIONAL)
+                | (hasImpliedLink ? HAS_IMPLIED_LINK : 0)
+                | (accept.isBlind() ? IS_BLIND : 0));
         if (basis != null) {
             CellCodec.writeDigest(out, basis);
         }
@@ -129,18 +133,32 @@ final class PeerCodec {
         FieldCodec.writeOptionalVersion(out, accept.next());
     }
 
-    private static PeerRequest.Accept readBlindAccept(
+    private static PeerRequest.Accept readCompactAccept(
             WireReader in, long id, long epoch, long deadline, Key key, Cell cell) {
         int flags = in.readByte();
-        if (flags != 0 && (flags & ~HAS_IMPLIED_LINK) != IS_CONDITIONAL) {
+        boolean isConditional = (flags & IS_CONDITIONAL) != 0;
+        if ((flags & ~(IS_BLIND | (isConditional ? IS_CONDITIONAL | HAS_IMPLIED_LINK : 0))) != 0) {
             throw new MalformedException("unknown flags in a proposal: " + flags);
         }
-        Digest basis = flags == 0 ? null : CellCodec.readDigest(in);
+        Digest basis = isConditional ? CellCodec.readDigest(in) : null;
         List<PeerReply.ProposalRecord> links = basis != null && (flags & HAS_IMPLIED_LINK) != 0
-                ? List.of(new PeerReply.ProposalRecord(cell.version(), basis.version(), readOperations(in)))
+                ? List.of(new PeerReply.ProposalRecord(cell.version(), parentOf(basis), readOperations(in)))
                 : readLinks(in);
         return new PeerRequest.Accept(
-                id, epoch, deadline, key, cell, links, FieldCodec.readOptionalVersion(in), basis, true);
+                id,
+                epoch,
+                deadline,
+                key,
+                cell,
+                links,
+                FieldCodec.readOptionalVersion(in),
+                basis,
+                (flags & IS_BLIND) != 0,
+                true);
+    }
+
+    private static @Nullable Version parentOf(Digest basis) {
+        return basis.equals(Digest.ABSENT) ? null : basis.version();
     }
 
     static void writeReadReply(WireWriter out, PeerReply.ReadReply reply) {

@@ -211,7 +211,7 @@ final class Messages {
                 random.nextInt(4) == 0
                         ? next(Cell.Live.class).withValue(new TypedValue(TypedValue.Kind.DELTA, bytes(40)))
                         : declared(component);
-            // A blind proposal abbreviates a single link from its cell to its basis.
+            // A compact proposal abbreviates a single link from its cell to its basis.
             case "Accept.links" ->
                 random.nextBoolean() ? List.of(linkFrom(earlier.get("cell", Cell.class))) : declared(component);
             case "Accept.basis" ->
