@@ -23,9 +23,6 @@ public final class Deltas {
     private static final int MIN_VALUE_BYTES = 64;
     private static final int MIN_COPY_BYTES = 16;
 
-    /** Limits the CPU time for a large value, whose copies must be longer than {@link #MIN_COPY_BYTES}. */
-    private static final int MAX_COPIES = 1024;
-
     private Deltas() {}
 
     /** Returns whether a cell is large enough to be sent as a delta, or to be the parent of one. */
@@ -49,7 +46,9 @@ public final class Deltas {
         WireWriter out = new WireWriter();
         out.writeInt(checksum(target));
         out.writeByte(cell.value().storedCode());
-        DeltaCodec.write(out, base.value().storedBytes(), target, Math.max(MIN_COPY_BYTES, target.length / MAX_COPIES));
+        // In a large value, short matches are accidental. They cost CPU time, and hide the long ones.
+        DeltaCodec.write(
+                out, base.value().storedBytes(), target, Math.max(MIN_COPY_BYTES, (int) Math.sqrt(target.length)));
         return out.size() > Math.min(target.length / 8 * 7, Limits.VALUE_CEILING_BYTES)
                 ? accept
                 : accept.withCell(cell.withValue(new TypedValue(TypedValue.Kind.DELTA, out.toByteArray())));

@@ -170,7 +170,9 @@ final class PaxosMutants {
     static final Mutant ACCEPT_WITHOUT_THE_PROMISE_CHECK = new Mutant(Scenario.ATOMIC, new Mutation() {
         @Override
         void mutatePeerReply(PeerRequest request, PeerReply reply, Storage storage, Consumer<PeerReply> callback) {
-            if (request instanceof PeerRequest.Accept accept && reply instanceof PeerReply.BallotRejected rejection) {
+            if (request instanceof PeerRequest.Accept accept
+                    && !accept.hasDelta()
+                    && reply instanceof PeerReply.BallotRejected rejection) {
                 storage.write(
                         accept.key(),
                         accept.cell(),

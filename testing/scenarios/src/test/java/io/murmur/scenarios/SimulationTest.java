@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -60,6 +61,21 @@ class SimulationTest {
         }
 
         assertThat(List.of(transferred, grouped)).allMatch(count -> count >= 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ATOMIC_CONTENDED, deltas", "TRANSACTIONS, transaction deltas"})
+    @Tag("soak")
+    void workloadsExerciseDeltasAndTheirFallback(Scenario scenario, String name) {
+        long applied = 0;
+        long missed = 0;
+        for (int seed = 1; seed <= 20 && Math.min(applied, missed) < 20; seed++) {
+            SimulationResult result = scenario.with(NONE).run(seed, Transcript.NONE);
+            applied += result.count(name + " sent") - result.count(name + " missed");
+            missed += result.count(name + " missed");
+        }
+
+        assertThat(List.of(applied, missed)).allMatch(count -> count >= 20);
     }
 
     private static void assertPasses(Scenario scenario, long seed) {

@@ -23,9 +23,13 @@ public final class DeltaCodec {
     /** The search takes longer steps after each such number of misses, so that it skips unrelated data quickly. */
     private static final int MISSES_PER_STEP = 32;
 
+    /** Text such as JSON repeats shorter sequences too often for their hash to identify a position. */
+    private static final int MAX_HASHED_BYTES = 32;
+
     private final byte[] base;
     private final byte[] target;
     private final int minCopyBytes;
+    private final int hashedBytes;
 
     /** A position in the concatenation of base and target for each hash of the bytes there. */
     private final int[] positions;
@@ -34,10 +38,11 @@ public final class DeltaCodec {
         this.base = base;
         this.target = target;
         this.minCopyBytes = minCopyBytes;
+        this.hashedBytes = Math.clamp(minCopyBytes, Long.BYTES, MAX_HASHED_BYTES);
         this.positions = new int[Integer.highestOneBit(1 + 24 * (int) Math.sqrt(base.length + target.length))];
         // With this stride, the number of steps that hit an indexed position does not depend on the size.
         int stride = 1 + (int) Math.sqrt(base.length) / 8;
-        for (int at = base.length - Long.BYTES; at >= 0; at -= stride) {
+        for (int at = base.length - hashedBytes; at >= 0; at -= stride) {
             positions[hash(base, at)] = at;
         }
     }
@@ -56,7 +61,7 @@ public final class DeltaCodec {
         int written = 0;
         int lastDistance = base.length;
         int misses = 0;
-        for (int at = 0; at <= target.length - Long.BYTES; ) {
+        for (int at = 0; at <= target.length - hashedBytes; ) {
             int hash = hash(target, at);
             // The last candidate aligns the ends of the two arrays.
             int distance = best(at, lastDistance, base.length + at - positions[hash], target.length);
@@ -83,6 +88,9 @@ public final class DeltaCodec {
 
     private int hash(byte[] array, int at) {
         long prefix = (long) LONGS.get(array, at) >>> (Byte.SIZE * Math.max(0, Long.BYTES - minCopyBytes));
+        for (int offset = Long.BYTES; offset <= hashedBytes - Long.BYTES; offset += Long.BYTES) {
+            prefix = Long.rotateLeft(prefix, 13) + (long) LONGS.get(array, at + offset);
+        }
         return (int) ((prefix * 0x9E3779B97F4A7C15L) >>> 44) & (positions.length - 1);
     }
 
@@ -119,17 +127,21 @@ public final class DeltaCodec {
      * @throws MalformedException if the target exceeds {@code maxBytes}, or the delta is invalid for this base
      */
     public static byte[] read(WireReader in, byte[] base, int maxBytes) {
-        byte[] target = new byte[in.readCount(maxBytes)];
+        int total = in.readCount(maxBytes);
+        // The array grows with valid copies, so that a forged length allocates nothing.
+        byte[] target = new byte[Math.min(total, 2 * base.length + 8 * in.remaining())];
         int distance = base.length;
         int at = in.readInto(target, 0);
-        while (at < target.length) {
-            int length = in.readCount(target.length - at);
+        while (at < total) {
+            int length = in.readCount(total - at);
             distance ^= in.readCount(Integer.MAX_VALUE);
             boolean isInBase = distance > at;
             int from = at - distance + (isInBase ? base.length : 0);
             if (from < 0 || length > (isInBase ? base.length : at) - from) {
                 throw new MalformedException("a delta copies bytes that do not exist");
             }
+            int needed = Math.min(total, at + length + in.remaining());
+            target = needed > target.length ? Arrays.copyOf(target, Math.min(total, 2 * needed)) : target;
             System.arraycopy(isInBase ? base : target, from, target, at, length);
             at = in.readInto(target, at + length);
         }
