@@ -227,7 +227,7 @@ public final class ReplicaPlans {
         return firstResponsive(plan, plan.self() < 0 ? plan.localZone() : plan.localMask());
     }
 
-    /** Returns the index of the first replica in a bit mask that is alive and not {@linkplain #avoid avoided}, or -1. */
+    /** Returns the index of the first live replica in a bit mask that is not {@linkplain #avoid avoided}, or -1. */
     public int firstResponsive(ReplicaPlan plan, int candidates) {
         avoidedUntilNanos.values().removeIf(untilNanos -> environment.clock().monotonicNanos() - untilNanos >= 0);
         for (int left = candidates; left != 0; left &= left - 1) {
