@@ -176,6 +176,7 @@ final class FrameFuzzer {
                         List.of(new PeerReply.ProposalRecord(version, Version.ZERO)),
                         null,
                         Digest.ABSENT,
+                        true,
                         true),
                 new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
                 new WritesStored(30, 1, 1),
