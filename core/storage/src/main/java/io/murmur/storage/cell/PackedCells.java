@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *  10  cache name, as a dictionary index
  *  12  key length, unsettled flag, key kind, layout, value length, whether the value has a kind byte
  *  16  expiry (optional), timestamp and node of the last change (rewrites only), key, value,
- *      kind (except for uncompressed strings), padding
+ *      kind (except for strings), padding
  * </pre>
  *
  * <p>A 100-byte value with a 24-byte key takes 152 bytes of heap in one object, instead of 224 bytes in five objects
@@ -54,7 +54,7 @@ public final class PackedCells {
     private static final int VALUE_SHIFT = 19;
     private static final int VALUE_MASK = (1 << 12) - 1;
 
-    /** Set if the value is not an uncompressed string. Its {@link TypedValue#storedCode} then follows it. */
+    /** Set if the value is not a string. The code of its kind then follows it. */
     private static final int TYPED = 1 << 31;
 
     private static final int TOMBSTONE = 0;
@@ -66,7 +66,7 @@ public final class PackedCells {
 
     private static final int LAST_CHANGE_AT = BODY_AT + Long.BYTES;
 
-    /** Larger values are not packed, to avoid copying them on every read. */
+    /** Larger and compressed values are not packed, to avoid copying or decompressing them on every read. */
     private static final int MAX_PACKED_VALUE_BYTES = 2048;
 
     private static final int ARRAY_HEADER_BYTES = 16;
@@ -151,20 +151,14 @@ public final class PackedCells {
         return length >= 0 && length <= capacity && capacity - length <= capacity / 4;
     }
 
-    /** Returns whether a record and a cell have the same stored value, ignoring versions. */
+    /** Returns whether a record and a cell have equal values, ignoring versions. */
     public static boolean hasValue(byte[] packed, Cell cell) {
         int state = state(packed);
         int from = valueAt(state);
         return layout(state) != TOMBSTONE
                 && cell instanceof Cell.Live live
-                && storedCode(packed, state) == live.value().storedCode()
-                && Arrays.equals(
-                        packed,
-                        from,
-                        from + valueLength(state),
-                        live.value().storedBytes(),
-                        0,
-                        live.value().storedBytes().length);
+                && kindCode(packed, state) == live.value().kindCode()
+                && Arrays.equals(packed, from, from + valueLength(state), live.bytes(), 0, live.bytes().length);
     }
 
     /** Returns the offset at which a record's key ends. Reads only the first {@link #BODY_AT} bytes. */
@@ -184,12 +178,12 @@ public final class PackedCells {
         return switch (cell) {
             case Cell.Tombstone tombstone -> tombstone.isRewrite() ? -1 : BODY_AT + key.bytes().length;
             case Cell.Live live ->
-                live.value().storedBytes().length > MAX_PACKED_VALUE_BYTES
+                live.value().isCompressed() || live.value().length() > MAX_PACKED_VALUE_BYTES
                         ? -1
                         : bodyAt(layoutOf(live))
                                 + key.bytes().length
-                                + live.value().storedBytes().length
-                                + (live.value().storedCode() == 0 ? 0 : 1);
+                                + live.bytes().length
+                                + (live.value().isString() ? 0 : 1);
         };
     }
 
@@ -220,9 +214,9 @@ public final class PackedCells {
         if (node < 0 || cache < 0 || changedBy < 0) {
             return false;
         }
-        int typed = cell instanceof Cell.Live live && live.value().storedCode() != 0 ? TYPED : 0;
+        int typed = cell instanceof Cell.Live live && !live.value().isString() ? TYPED : 0;
         int unsettled = cell.isUnsettled() ? UNSETTLED : 0;
-        int valueBytes = cell instanceof Cell.Live live ? live.value().storedBytes().length : 0;
+        int valueBytes = cell instanceof Cell.Live live ? live.bytes().length : 0;
         byte[] name = key.bytes();
 
         int at = bodyAt(layout);
@@ -243,9 +237,9 @@ public final class PackedCells {
                 LONG.set(packed, LAST_CHANGE_AT, live.lastChange().timestamp());
                 SHORT.set(packed, LAST_CHANGE_AT + NODE_AT, (short) changedBy);
             }
-            System.arraycopy(live.value().storedBytes(), 0, packed, at + name.length, valueBytes);
+            System.arraycopy(live.bytes(), 0, packed, at + name.length, valueBytes);
             if (typed != 0) {
-                packed[at + name.length + valueBytes] = (byte) live.value().storedCode();
+                packed[at + name.length + valueBytes] = (byte) live.value().kindCode();
             }
         }
         return true;
@@ -280,7 +274,7 @@ public final class PackedCells {
         return new Cell.Live(
                 version,
                 expiry,
-                TypedValue.ofStored(storedCode(packed, state), bytes),
+                TypedValue.of(kindCode(packed, state), bytes),
                 layout == REWRITE ? version(packed, LAST_CHANGE_AT) : version,
                 isUnsettled);
     }
@@ -398,7 +392,7 @@ public final class PackedCells {
         return (state >>> LAYOUT_SHIFT) & LAYOUT_MASK;
     }
 
-    private static int storedCode(byte[] packed, int state) {
+    private static int kindCode(byte[] packed, int state) {
         return (state & TYPED) == 0 ? 0 : packed[valueAt(state) + valueLength(state)];
     }
 

@@ -3,6 +3,7 @@ package io.murmur.storage.cell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Compression;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
@@ -37,6 +38,17 @@ class PackedCellsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void compressedValueCountsItsStoredSizeAndIsSharedByReaders() {
+        TypedValue value = TypedValue.string(new byte[Compression.MIN_BYTES]).compress();
+        Cell cell = new Cell.Live(Version.ZERO, Cell.NEVER, value);
+
+        Object record = records.of(Key.of("cache", "key"), cell);
+
+        assertThat(PackedCells.weightBytes(record)).isLessThan(300);
+        assertThat(records.cell(record)).isSameAs(cell);
     }
 
     @Test
