@@ -8,6 +8,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.client.RequestOptions;
 import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.fixtures.Await;
+import io.murmur.fixtures.SampleValues;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.endpoints.DigestsEndpoint;
@@ -121,7 +122,7 @@ class ReplicaConvergenceTest {
         try (TestCluster cluster =
                 TestCluster.started(folder, Map.of("storage.memtable-bytes", "256KiB"), "a", "b", "c")) {
             try (MurmurClient client = cluster.client()) {
-                put(TestCluster.strings(client), "a".repeat(5_000));
+                put(TestCluster.strings(client), SampleValues.text(1, 6_000));
             }
             cluster.stop("c");
             corruptSsTable(folder.resolve("c"));

@@ -144,7 +144,7 @@ public final class ClusterFounding {
         if (discovered.version() < ClusterVersion.V6
                 && !settings.caches().stream().allMatch(CacheSettings::isLegacy)) {
             return new Decision.Wait(
-                    "a node runs a release without a configured eviction policy or compression setting; upgrade that node");
+                    "a node runs a release without a configured eviction or compression setting; upgrade that node");
         }
         Ring first = RingPlanner.first(settings.partitions(), settings.replicas(), byName.values())
                 .withVersion(discovered.version())

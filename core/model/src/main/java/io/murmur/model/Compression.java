@@ -6,7 +6,6 @@ import com.github.luben.zstd.util.Native;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,11 +72,14 @@ public final class Compression {
     private static boolean looksRandom(byte[] bytes) {
         // An odd stride visits each byte position of fixed-width numbers.
         int stride = (bytes.length / SAMPLES - 1) | 1;
-        BitSet seen = new BitSet(1 << Byte.SIZE);
+        byte[] seen = new byte[1 << Byte.SIZE];
+        int repeats = 0;
         for (int sample = 0; sample < SAMPLES; sample++) {
-            seen.set(Byte.toUnsignedInt(bytes[sample * stride]));
+            int value = Byte.toUnsignedInt(bytes[sample * stride]);
+            repeats += seen[value];
+            seen[value] = 1;
         }
-        return seen.cardinality() > MAX_DISTINCT_SAMPLES;
+        return SAMPLES - repeats > MAX_DISTINCT_SAMPLES;
     }
 
     /** Returns whether the header states a size above the compressed one, and of at most {@link #MAX_BYTES}. */

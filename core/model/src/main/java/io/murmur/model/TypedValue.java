@@ -144,7 +144,7 @@ public final class TypedValue implements Comparable<TypedValue> {
     }
 
     /**
-     * Returns the value with this {@link #storedCode} and these {@link #storedBytes}. Never use it for a client's input.
+     * Returns the value with this {@link #storedCode} and these {@link #storedBytes}. Never use it for client input.
      *
      * @throws IllegalArgumentException if the code or the header of a compressed value is invalid
      */
@@ -158,7 +158,7 @@ public final class TypedValue implements Comparable<TypedValue> {
         return new TypedValue(Kind.of(code & ~COMPRESSED_FLAG), stored, Form.COMPRESSED);
     }
 
-    /** Returns a string of which a command has changed a part. It is not compressed, because more changes are likely. */
+    /** Returns a string of which a command has changed a part. It stays uncompressed for further changes. */
     public static TypedValue editedString(byte[] bytes) {
         return new TypedValue(Kind.STRING, bytes, Form.KEEP_PLAIN);
     }

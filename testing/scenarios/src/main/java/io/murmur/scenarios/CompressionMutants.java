@@ -17,7 +17,7 @@ final class CompressionMutants {
 
     /** A replica stores compressed bytes as if they were the original ones. */
     static final Mutant LOSE_COMPRESSED_FLAG =
-            new Mutant(Scenario.CLUSTER, onStorage(storage -> new AlteredStorage(storage) {
+            new Mutant(Scenario.TAGS, onStorage(storage -> new AlteredStorage(storage) {
                 @Override
                 public void write(Key key, Cell cell, Durability durability, Consumer<WriteOutcome> callback) {
                     Cell altered = cell instanceof Cell.Live live

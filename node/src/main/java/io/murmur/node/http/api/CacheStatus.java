@@ -28,7 +28,7 @@ public record CacheStatus(
         String durability,
         @Nullable Double timeToLiveSeconds,
         String events,
-        String compression,
+        @JsonInclude(Include.NON_EMPTY) String compression,
         long hits,
         long misses,
         long expired,

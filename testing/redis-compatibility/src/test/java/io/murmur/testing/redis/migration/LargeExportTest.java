@@ -8,6 +8,7 @@ import io.murmur.fixtures.OriginalRedis;
 import io.murmur.fixtures.Processes;
 import io.murmur.fixtures.RedisRelease;
 import io.murmur.fixtures.RespClient;
+import io.murmur.fixtures.SampleValues;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,7 +73,7 @@ class LargeExportTest {
     }
 
     private static String element(int number) {
-        return "%08d".formatted(number).repeat(ELEMENT_BYTES / 8);
+        return "%08d".formatted(number) + SampleValues.text(number, ELEMENT_BYTES - 8);
     }
 
     private static void writeAll(RespClient redis, IntFunction<List<String>> command) throws IOException {
