@@ -4,13 +4,19 @@
  *
  * Each key and each decision record is one linearizable register. A transaction ignores, reads, or reads and writes
  * each key, in every combination. It reads its keys, stores an intent in each written key that is unchanged, validates
- * all keys, and decides. Anyone may abort an undecided transaction, and resolve the intents of a decided one. A step
- * that would fail blocks instead, because the attempt then has no effect.
+ * the other keys, and decides. Anyone may abort an undecided transaction, and resolve the intents of a decided one. A
+ * step that would fail blocks instead, because the attempt then has no effect.
  *
- * WITH_SET makes operation 3 a plain write of key 0, which may replace an intent. WITH_READ makes it a multi-key read.
+ * WITH_SET makes operation 3 a blind write or a clear of key 0. It may replace an intent whose lease has expired
+ * (IntentLeases). A transaction also validates its intents if a lease may have expired before it stored the last one.
+ *
+ * OPTIMISTIC lets a transaction read one replica, whose value may be stale or not yet chosen. It confirms the keys that
+ * it only reads while it stores its intents. register.pml checks the conditional accept that stores each of those.
+ *
+ * WITH_READ makes operation 3 a multi-key read.
  * snapshot.pml checks how that read learns that a key is unchanged since its start.
  *
- * Omitted: replicas, locks (which serve only liveness), transfers, the reuse of decision records, clears and expiry.
+ * Omitted: replicas, locks (which serve only liveness), transfers, the reuse of decision records and expiry.
  */
 #define BIT(i) (1 << (i))
 mtype = {COMMITTED, ABORTED};
@@ -18,6 +24,7 @@ mtype = {COMMITTED, ABORTED};
 byte value[2], intent[2]; /* a value is the number of its writer */
 mtype decision[4];
 byte reads[4], writes[4], found[8], predecessors[4], completed;
+byte expired; /* the transactions whose leases may have expired */
 byte unchanged; /* the keys that have had the same cell since the multi-key read started */
 
 hidden byte orders[18] = {1,2,3, 1,3,2, 2,1,3, 2,3,1, 3,1,2, 3,2,1};
@@ -48,14 +55,17 @@ inline checkHistory() {
 #ifdef VALIDATE_WITH_INTENTS
 #define MAY_VALIDATE !unread
 #else
-#define MAY_VALIDATE (!unread && !unwritten)
+#define MAY_VALIDATE (!unread && !unwritten && !unconfirmed)
 #endif
-#if defined(SKIP_READ_VALIDATION)
-#define KEYS_TO_VALIDATE writes[T]
-#elif defined(SKIP_INTENT_VALIDATION)
-#define KEYS_TO_VALIDATE (reads[T] & ~writes[T])
+#ifdef SKIP_READ_VALIDATION
+#define KEYS_TO_VALIDATE 0
 #else
-#define KEYS_TO_VALIDATE reads[T]
+#define KEYS_TO_VALIDATE (reads[T] & ~writes[T])
+#endif
+#ifdef SKIP_INTENT_VALIDATION
+#define INTENTS_TO_VALIDATE 0
+#else
+#define INTENTS_TO_VALIDATE (expired & BIT(T) -> writes[T] : 0)
 #endif
 #if defined(WITH_SET) || defined(WITH_READ)
 #define TRANSACTIONS 2
@@ -73,9 +83,24 @@ inline lockAndRead(key) {
     predecessors[T] = (unread == reads[T] -> completed : predecessors[T]); find(key) }
 }
 
+inline readOneReplica(key, isHeld, held) {
+  d_step { (unread & BIT(key)) && isHeld ->
+    predecessors[T] = (unread == reads[T] -> completed : predecessors[T]);
+#ifndef SKIP_CONFIRMATION
+    unconfirmed = unconfirmed | (BIT(key) & ~writes[T]);
+#endif
+    found[2 * T + key] = held; unread = unread & ~BIT(key);
+    printf("operation %d finds %d in key %d on one replica\n", T, held, key) }
+}
+
+inline confirm(key) {
+  d_step { !unread && (unconfirmed & BIT(key)) && IS_CURRENT(key) -> unconfirmed = unconfirmed & ~BIT(key) }
+}
+
 inline storeIntent(key) {
   d_step { !unread && (unwritten & BIT(key)) && IS_CURRENT(key) ->
     intent[key] = T; unwritten = unwritten & ~BIT(key); unchanged = unchanged & ~BIT(key);
+    unvalidated = unvalidated | INTENTS_TO_VALIDATE;
     printf("operation %d stores an intent in key %d\n", T, key) }
 }
 
@@ -90,7 +115,7 @@ inline commit() {
 }
 
 active [TRANSACTIONS] proctype Transaction() {
-  byte unread, unwritten, unvalidated;
+  byte unread, unwritten, unconfirmed, unvalidated;
   atomic {
     if :: reads[T] = 1 :: reads[T] = 2 :: reads[T] = 3 fi;
     if :: skip :: writes[T] = reads[T] & 1 :: writes[T] = reads[T] & 2 :: writes[T] = reads[T] fi;
@@ -98,6 +123,13 @@ active [TRANSACTIONS] proctype Transaction() {
   do
   :: lockAndRead(0)
   :: lockAndRead(1)
+#ifdef OPTIMISTIC
+  :: readOneReplica(0, true, 0)
+  :: readOneReplica(1, true, 0)
+  :: readOneReplica(0, writes[3], 3)
+  :: confirm(0)
+  :: confirm(1)
+#endif
   :: storeIntent(0)
   :: storeIntent(1)
   :: validate(0)
@@ -108,7 +140,12 @@ active [TRANSACTIONS] proctype Transaction() {
 
 #ifdef WITH_SET
 active proctype Set() {
-  d_step { predecessors[T] = completed; writes[T] = 1; value[0] = T; intent[0] = 0; printf("SET of key 0\n"); commit() }
+  d_step { predecessors[T] = completed; writes[T] = 1 }
+  d_step {
+#ifndef IGNORE_INTENT_LEASES
+    expired = expired | BIT(intent[0]); /* the write waits for that */
+#endif
+    value[0] = T; intent[0] = 0; printf("SET of key 0\n"); commit() }
 }
 #endif
 

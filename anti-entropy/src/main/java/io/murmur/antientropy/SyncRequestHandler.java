@@ -300,7 +300,8 @@ final class SyncRequestHandler {
             switch (request) {
                 case SyncRequest.NextEntries m -> page(m);
                 case SyncRequest.Roots m -> roots(m);
-                case SyncRequest.SlotDigests m -> slotDigests(m);
+                case SyncRequest.SlotDigests m ->
+                    environment.replica().promises().afterIntentLeases(() -> slotDigests(m));
                 case SyncRequest.LeafDigests m -> leafDigests(m);
                 case SyncRequest.SlotVersions m -> slotVersions(m);
                 case SyncRequest.Cells m -> cells(m);

@@ -41,6 +41,11 @@ final class FakePromises implements PaxosPromises {
     }
 
     @Override
+    public void afterIntentLeases(Runnable task) {
+        task.run();
+    }
+
+    @Override
     public Cell beforeWrite(Key key, Cell cell) {
         writing.add(key);
         return cell;

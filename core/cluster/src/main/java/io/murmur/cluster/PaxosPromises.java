@@ -32,6 +32,12 @@ public interface PaxosPromises {
     void fence(String cache, long timestamp, Consumer<Boolean> callback);
 
     /**
+     * Runs a task when no transaction relies on the current leases of this replica's intents, which a new replica does
+     * not inherit. That takes at most 300 ms, and the task may run before this method returns.
+     */
+    void afterIntentLeases(Runnable task);
+
+    /**
      * Notifies the Paxos acceptor of a write that bypasses the coordinator, such as one from repair. Call it before
      * writing the cell.
      *

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * a restart or to eviction are covered by each slot's <i>floor</i>: a timestamp up to which every ballot counts as
  * promised. {@link PromiseBound} persists the floor that applies after a restart.
  */
-public final class CasAcceptor implements PaxosPromises {
+public final class CasAcceptor {
 
     static final int MAX_KEYS = 1 << 16;
     /** Approximate heap size of a promise, excluding the bytes of its key. */
@@ -339,8 +339,8 @@ public final class CasAcceptor implements PaxosPromises {
         }
     }
 
-    @Override
-    public Cell beforeWrite(Key key, Cell cell) {
+    /** See {@link PaxosPromises#beforeWrite}. */
+    Cell beforeWrite(Key key, Cell cell) {
         boolean isUnsettled = preemptingBallot(key, cell.version()) != null && usesUnsettledFlag(key);
         if (!isUnsettled) {
             recordInPromises(key, cell.version());
@@ -580,13 +580,13 @@ public final class CasAcceptor implements PaxosPromises {
         return promises.size();
     }
 
-    @Override
-    public long timestamp() {
+    /** See {@link PaxosPromises#timestamp}. */
+    long timestamp() {
         return highestPromise;
     }
 
-    @Override
-    public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
+    /** See {@link PaxosPromises#fence}. */
+    void fence(String cache, long timestamp, Consumer<Boolean> callback) {
         if (clock.millisTooFarAhead(new Version(timestamp, NodeId.GREATEST)) > 0) {
             callback.accept(false);
             return;
@@ -596,8 +596,8 @@ public final class CasAcceptor implements PaxosPromises {
         storage.promise(timestamp, outcome -> callback.accept(outcome instanceof PromiseOutcome.Recorded));
     }
 
-    @Override
-    public void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
+    /** See {@link PaxosPromises#raiseFloor}. */
+    void raiseFloor(int firstSlot, int lastSlot, long timestamp, Consumer<Boolean> callback) {
         Version floor = new Version(timestamp, NodeId.GREATEST);
         if (Long.compareUnsigned(timestamp, initialFloor) <= 0) {
             callback.accept(true);

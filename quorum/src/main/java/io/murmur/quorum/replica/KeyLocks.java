@@ -214,6 +214,9 @@ final class KeyLocks {
         private Consumer<PeerReply> reply;
         private boolean hasIntent;
 
+        /** Whether the final value has arrived, so that the lock only awaits the disk. */
+        private boolean isResolved;
+
         Entry(
                 Lock lock,
                 @Nullable Owner owner,
@@ -234,7 +237,9 @@ final class KeyLocks {
 
         /** Returns the ballot of an entry that has a priority. */
         Version ballot() {
-            return ((PeerRequest.Prepare) request).ballot();
+            return request instanceof PeerRequest.Accept accept
+                    ? accept.cell().version()
+                    : ((PeerRequest.Prepare) request).ballot();
         }
 
         boolean isYoungerThan(Entry other) {
@@ -400,23 +405,45 @@ final class KeyLocks {
         boolean mayLock = !pastLocking.contains(message.owner());
         List<Entry> resolved = new ArrayList<>();
         for (PeerRequest request : message.requests()) {
-            if (request instanceof PeerRequest.Prepare prepare && mayLock) {
+            if (isConditional(request) && !(mayLock && makeAvailable(request.key(), owner))) {
+                replies.accept(new PeerReply.BallotRejected(request.id(), request.epoch(), Version.ZERO));
+                continue;
+            }
+            if (mayLock && (request instanceof PeerRequest.Prepare || isConditional(request))) {
                 owner = owner == null ? addOwner(from, message) : owner;
-                if (!acquire(owner, prepare, arrivedNanos, lateReplies)) {
+                if (!acquire(owner, request, arrivedNanos, lateReplies)) {
                     continue;
                 }
-            } else if (request instanceof PeerRequest.Accept accept) {
+            }
+            if (request instanceof PeerRequest.Accept accept) {
                 trackIntent(owner, accept, resolved);
             }
             server.serve(from, request, arrivedNanos, replies);
         }
-        if (first instanceof PeerRequest.Accept) {
+        if (first instanceof PeerRequest.Accept && !isConditional(first)) {
             endLocking(message.owner());
         }
         if (!resolved.isEmpty()) {
             // A waiting write in the same log record would hide whether the final value was accepted.
             environment.storage().afterPendingWrites(() -> resolved.forEach(this::remove));
         }
+    }
+
+    private static boolean isConditional(PeerRequest request) {
+        return request instanceof PeerRequest.Accept accept && accept.basis() != null;
+    }
+
+    /**
+     * Returns whether a conditional proposal can lock a key without waiting, after which its condition would fail. It
+     * takes over from a holder whose final value has arrived, because the check of its condition awaits that write.
+     */
+    private boolean makeAvailable(Key key, @Nullable Owner owner) {
+        Lock lock = locks.get(key);
+        if (lock != null && lock.queue.size() == 1 && lock.queue.getFirst().isResolved) {
+            remove(lock.queue.getFirst());
+            return true;
+        }
+        return lock == null || (owner != null && lock.isHeldBy(owner));
     }
 
     /** Returns the attempts that wait for no locks but those of a small attempt, in the order of the queues. */
@@ -450,19 +477,19 @@ final class KeyLocks {
     }
 
     /** Returns true if the owner holds the lock. Otherwise queues the request, instead of any earlier one. */
-    private boolean acquire(Owner owner, PeerRequest.Prepare prepare, long arrivedNanos, Consumer<PeerReply> reply) {
-        Lock lock = locks.computeIfAbsent(prepare.key(), Lock::new);
+    private boolean acquire(Owner owner, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
+        Lock lock = locks.computeIfAbsent(request.key(), Lock::new);
         Entry entry = lock.entryOf(owner);
         if (entry == null) {
-            entry = new Entry(lock, owner, owner.coordinator.node(), prepare, arrivedNanos, reply);
+            entry = new Entry(lock, owner, owner.coordinator.node(), request, arrivedNanos, reply);
             owner.entries.add(entry);
             owner.heldOrAwaited++;
             enqueueByAge(entry);
         }
-        entry.request = prepare;
+        entry.request = request;
         entry.reply = reply;
         if (lock.isHeldBy(entry)) {
-            lock.observe(prepare.ballot());
+            lock.observe(entry.ballot());
         }
         return lock.isHeldBy(entry);
     }
@@ -478,6 +505,7 @@ final class KeyLocks {
         if (accept.next() != null) {
             entry.hasIntent = true;
         } else if (accept.cell().version().isAfter(entry.ballot())) {
+            entry.isResolved = true;
             resolved.add(entry);
         }
     }

@@ -72,6 +72,7 @@ public final class Replica {
     private final CasAcceptor acceptor;
     private final KeyLocks locks;
     private final DeltaParents parents;
+    private final IntentLeases leases;
     private final HeldKeys heldKeys = new HeldKeys();
     private final PromiseBound promiseBound;
     private final RecentWrites recentWrites;
@@ -104,6 +105,7 @@ public final class Replica {
         this.parents = new DeltaParents(this, acceptor);
         this.locks = new KeyLocks(environment, acceptor, this::serve);
         acceptor.retainPromisesWhile(locks::isLocked);
+        this.leases = new IntentLeases(clock, environment.timers(), greatestPromise != 0);
         this.promiseBound = new PromiseBound(storage, settings.maxClockDrift());
         this.recentWrites = new RecentWrites(clock, settings.maxClockDrift(), greatestTimestamp);
         this.settings = settings;
@@ -166,6 +168,9 @@ public final class Replica {
 
     /** Renews or releases the locks that a transaction has on this shard. */
     public void handle(NodeId from, TransactionMessage.ChangeLocks change) {
+        if (change.action() == TransactionMessage.LockAction.UNLOCK_ALL) {
+            storage.afterPendingWrites(() -> leases.endAll(new TransactionMessage.Attempt(from, change.id())));
+        }
         locks.handle(from, change);
     }
 
@@ -229,14 +234,17 @@ public final class Replica {
                 boolean mayBeMissed = acceptor.mayHaveRetiredPromise(write.key(), version);
                 Cell stored = acceptor.beforeWrite(write.key(), write.cell());
                 acceptor.recordArrival(write.key(), version);
+                Consumer<WriteOutcome> onWritten = outcome -> {
+                    PeerReply answer = written(epoch, write, outcome, promised, mayBeMissed, arrivedNanos);
+                    boolean isHidden =
+                            isClear ? !(answer instanceof PeerReply.BallotRejected) : isHidden(write.key(), outcome);
+                    send(answer, isHidden, reply);
+                };
                 Consumer<WriteOutcome> callback = outcome -> {
                     if (outcome instanceof WriteOutcome.Refused refused && refused.fault() == StorageFault.DISK_FULL) {
-                        succeedIfAlreadyStored(
-                                write,
-                                refused,
-                                held -> reply.accept(written(epoch, write, held, promised, mayBeMissed, arrivedNanos)));
+                        succeedIfAlreadyStored(write, refused, onWritten);
                     } else {
-                        reply.accept(written(epoch, write, outcome, promised, mayBeMissed, arrivedNanos));
+                        onWritten.accept(outcome);
                     }
                 };
                 storage.write(
@@ -257,14 +265,18 @@ public final class Replica {
                 read(
                         read.key(),
                         read.countsAsAccess(),
-                        outcome ->
-                                reply.accept(cell(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp))));
+                        outcome -> send(
+                                cell(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp)),
+                                isHidden(read.key(), outcome),
+                                reply));
             case PeerRequest.ReadDigest read ->
                 read(
                         read.key(),
                         read.countsAsAccess(),
-                        outcome -> reply.accept(
-                                digest(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp))));
+                        outcome -> send(
+                                digest(id, epoch, read.key(), hideIfPossiblyPurged(outcome, hasCaughtUp)),
+                                isHidden(read.key(), outcome),
+                                reply));
             case PeerRequest.Prepare prepare -> prepare(prepare, epoch, hasCaughtUp, reply);
             case PeerRequest.Accept delta
             when delta.hasDelta() ->
@@ -276,6 +288,23 @@ public final class Replica {
             when accept.basis() != null -> acceptConditionally(from, accept, epoch, cache, arrivedNanos, reply);
             case PeerRequest.Accept accept -> accept(accept, epoch, cache, arrivedNanos, reply);
         }
+    }
+
+    /** Sends a reply now, or after the {@link IntentLeases} if they hide the cell on which it depends. */
+    private void send(PeerReply answer, boolean isHidden, Consumer<PeerReply> reply) {
+        if (isHidden) {
+            leases.afterCurrent(() -> reply.accept(answer));
+        } else {
+            reply.accept(answer);
+        }
+    }
+
+    private boolean isHidden(Key key, @Nullable ReadOutcome outcome) {
+        return outcome instanceof ReadOutcome.Found found && leases.hides(key, found.cell());
+    }
+
+    private boolean isHidden(Key key, WriteOutcome outcome) {
+        return outcome instanceof WriteOutcome.Stored stored && leases.hides(key, stored.cell());
     }
 
     /** Returns this replica's Paxos promises, for code such as anti-entropy that writes directly to the storage. */
@@ -294,6 +323,11 @@ public final class Replica {
             @Override
             public void fence(String cache, long timestamp, Consumer<Boolean> callback) {
                 acceptor.fence(cache, timestamp, callback);
+            }
+
+            @Override
+            public void afterIntentLeases(Runnable task) {
+                leases.afterCurrent(task);
             }
 
             @Override
@@ -321,7 +355,7 @@ public final class Replica {
         if (before != null) {
             storage.uses().set(before);
         }
-        return found;
+        return isHidden(key, found) ? null : found;
     }
 
     /** Returns whether a read of the key may have to wait for an earlier write. */
@@ -388,7 +422,10 @@ public final class Replica {
                 case PromiseOutcome.Recorded ignored ->
                     storage.read(
                             key,
-                            found -> reply.accept(promised(prepare, epoch, hideIfPossiblyPurged(found, hasCaughtUp))));
+                            found -> send(
+                                    promised(prepare, epoch, hideIfPossiblyPurged(found, hasCaughtUp)),
+                                    isHidden(key, found),
+                                    reply));
                 case PromiseOutcome.Refused refused ->
                     reply.accept(new PeerReply.Refused(
                             prepare.id(), epoch, failure(refused.fault(), refused.detail(), Failure.Effect.NONE)));
@@ -553,6 +590,12 @@ public final class Replica {
             CacheSettings cache,
             long arrivedNanos,
             Consumer<PeerReply> reply) {
+        if (toleratesDoubt(reply)
+                && acceptor.wasAccepted(accept.key(), accept.cell().version())) {
+            // A resent intent has already met its condition, and its own next ballot would preempt it.
+            accept(accept, epoch, cache, arrivedNanos, reply);
+            return;
+        }
         hybridClock.observe(accept.cell().version());
         Version conflicting = promise(accept.key(), accept.links().getFirst(), accept.id());
         if (conflicting != null) {
@@ -641,6 +684,7 @@ public final class Replica {
                     : acceptor.accept(key, version, accept.next(), accept.id());
         }
         if (conflicting != null) {
+            leases.onProposal(accept);
             rejectProposal(accept, epoch, conflicting, reply);
             return;
         }
@@ -889,6 +933,9 @@ public final class Replica {
         private @Nullable PromiseOutcome promised;
         private @Nullable WriteOutcome written;
 
+        /** Whether the proposal is an intent that got no lease, and must therefore not be acknowledged. */
+        private boolean lacksLease;
+
         /**
          * Starts tracking an accept request.
          *
@@ -916,11 +963,16 @@ public final class Replica {
         void written(WriteOutcome outcome) {
             written = outcome;
             parents.onWriteEnded(accept);
+            leases.onProposal(accept);
             if (outcome instanceof WriteOutcome.Stored held) {
                 Version version = held.cell().version();
                 acceptor.onStored(accept.key(), version);
                 if (version.equals(accept.cell().version())) {
                     recentWrites.recordStored(accept.key(), version, null, true, arrivedNanos);
+                    Version next = accept.next();
+                    lacksLease = next != null
+                            && reply instanceof TransactionReplies replies
+                            && !leases.tryStart(replies.attempt(), accept.key(), version, next);
                 }
             }
             replyIfReady();
@@ -929,7 +981,8 @@ public final class Replica {
         private void replyIfReady() {
             if (promised != null && written != null) {
                 if (isConclusive(written) || toleratesDoubt(reply)) {
-                    reply.accept(accepted(promised, written));
+                    PeerReply answer = accepted(promised, written);
+                    send(answer, answer instanceof PeerReply.Accepted && isHidden(accept.key(), written), reply);
                 }
             }
         }
@@ -952,7 +1005,7 @@ public final class Replica {
                     new PeerReply.Refused(
                             id, epoch, failure(refused.fault(), refused.detail(), Failure.Effect.UNKNOWN));
                 case WriteOutcome.Stored held
-                when Cell.compare(held.cell(), accept.cell()) != 0 ->
+                when lacksLease || Cell.compare(held.cell(), accept.cell()) != 0 ->
                     new PeerReply.BallotRejected(id, epoch, held.cell().version());
                 case WriteOutcome.Stored ignored ->
                     switch (promise) {

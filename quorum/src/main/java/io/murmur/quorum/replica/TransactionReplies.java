@@ -39,6 +39,10 @@ final class TransactionReplies implements Consumer<PeerReply> {
         this.outstanding = requests.requests().size();
     }
 
+    TransactionMessage.Attempt attempt() {
+        return new TransactionMessage.Attempt(coordinator, requests.id());
+    }
+
     @Override
     public void accept(PeerReply reply) {
         replies.add(reply);

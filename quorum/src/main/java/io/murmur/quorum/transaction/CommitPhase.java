@@ -16,6 +16,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.replica.IntentLeases;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits the changes of a {@link Transaction} in three round trips:
+ * Commits the changes of a {@link Transaction} in two or three round trips:
  *
  * <ol>
  *   <li><i>Accept</i> an intent ({@link TransactionLock}) in each changed key. Readers now wait for the decision. A key
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><i>Validate</i> that no key has a newer cell. All values were then current at the start of this step, which is
  *       the transaction's place in the serial order. Validating before all intents are stored would be serializable,
  *       but not strictly: a client could change a validated key, and then read an old value of another one.
+ *       Intents need no validation if all were stored within their {@link IntentLeases}.
  *   <li><i>Decide</i> in a {@linkplain DecisionRecords decision record}. This is the commit point.
  * </ol>
  *
@@ -47,7 +49,6 @@ final class CommitPhase implements Phase {
     private final CallContext context;
     private final Map<Key, Cell> changes;
     private final List<KeyState> used = new ArrayList<>();
-    private final List<KeyState> proposing = new ArrayList<>();
     private final Map<KeyState, TransactionLock> intents = new LinkedHashMap<>();
     private final Set<KeyState> accepted = new HashSet<>();
     private final DecisionRecords.@Nullable Lease record;
@@ -84,18 +85,19 @@ final class CommitPhase implements Phase {
                         region);
                 intents.put(key, intent);
                 key.propose(new Cell.Live(key.ballot(), Cell.NEVER, intent.value(), lastChange));
-                proposing.add(key);
             } else if (found != null
                     && (!key.isSettled() || context.limits().expiredWithinClockSkew(found, wallMillis))) {
                 key.propose(
                         found instanceof Cell.Live live && isKept(live, wallMillis)
                                 ? new Cell.Live(key.ballot(), live.expiresAtMillis(), live.value(), lastChange)
                                 : new Cell.Tombstone(key.ballot(), lastChange));
-                proposing.add(key);
             }
         }
         transaction.exchange(
-                proposing, new Accept(transaction, accepted::add, () -> transaction.exchange(used, new Validate())));
+                used.stream()
+                        .filter(key -> key.hasProposal() || key.near() != 0)
+                        .toList(),
+                new Propose());
     }
 
     /** Returns whether a rewrite keeps a value. Replacing an evicted value with a tombstone reports a deletion. */
@@ -103,11 +105,83 @@ final class CommitPhase implements Phase {
         return Cell.visible(live, wallMillis) != null || Cell.isEvictionTombstone(live);
     }
 
+    /**
+     * The first step. If only the near replica has promised a key's ballot, the proposal is a conditional accept
+     * (decision 0058), which that replica gets after a peer. Without a proposal, a peer confirms the replica's cell.
+     */
+    private final class Propose implements Round.Exchange {
+        private final long startNanos = context.now();
+        private boolean hasConflict;
+
+        @Override
+        public PeerRequest request(KeyState key, long id, long deadlineNanos) {
+            return key.hasProposal() ? key.accept(id, deadlineNanos) : key.readDigest(id, deadlineNanos);
+        }
+
+        @Override
+        public int targets(KeyState key) {
+            return key.acceptors() & ~key.near();
+        }
+
+        @Override
+        public boolean isQuorum(KeyState key, int replicas) {
+            return key.isMajority(replicas | key.near());
+        }
+
+        @Override
+        public boolean isSuccess(KeyState key, int replica, PeerReply reply) {
+            if (reply instanceof PeerReply.Accepted) {
+                key.useMajority();
+                return true;
+            }
+            return reply instanceof PeerReply.DigestReply found && key.isConfirmedBy(found);
+        }
+
+        @Override
+        public void onMajority(KeyState key) {
+            if (key.hasProposal()) {
+                accepted.add(key);
+            }
+        }
+
+        @Override
+        public void onNoMajority(KeyState key, @Nullable Failure failure) {
+            if (failure == null && key.near() != 0) {
+                // The round continues, because accepted intents are much cheaper to roll back than those in doubt.
+                hasConflict = true;
+                intents.remove(key);
+            } else {
+                transaction.onNoMajority(key.key(), failure);
+            }
+        }
+
+        @Override
+        public void onDone() {
+            if (hasConflict) {
+                transaction.retry();
+            } else {
+                boolean isInTime = context.now() - startNanos < IntentLeases.TRUSTED_NANOS;
+                transaction.exchange(
+                        used.stream()
+                                .filter(key -> !(isInTime && hasLease(key)))
+                                .toList(),
+                        new Validate());
+            }
+        }
+
+        /** With several regions, a deletion can end a lease without resolving its intent. */
+        private boolean hasLease(KeyState key) {
+            return intents.containsKey(key)
+                    && key.plan().isWithinLocalRegion()
+                    && key.plan().ring().version() >= ClusterVersion.V6;
+        }
+    }
+
     private final class Validate implements Round.Exchange {
 
         @Override
         public PeerRequest request(KeyState key, long id, long deadlineNanos) {
-            return new PeerRequest.ReadDigest(id, key.plan().epoch(), deadlineNanos, key.key(), false);
+            return key.readDigest(id, deadlineNanos);
         }
 
         @Override
@@ -124,7 +198,7 @@ final class CommitPhase implements Phase {
         public void onDone() {
             if (record == null) {
                 transaction.end();
-                transaction.unlock(proposing.isEmpty() ? LockAction.UNLOCK_UNCHANGED : LockAction.UNLOCK_ALL);
+                transaction.unlock(accepted.isEmpty() ? LockAction.UNLOCK_UNCHANGED : LockAction.UNLOCK_ALL);
                 transaction.calls().forEach(call -> call.complete(coordinator.stamp(), 0));
             } else if (hasOldBallot() || coordinator.decisions().isTooLateToCommit(record)) {
                 transaction.retry();

@@ -88,19 +88,29 @@ final class DecisionRecords {
                 coordinator.context().settings().minPurgeAge().dividedBy(2));
     }
 
-    /** Returns the key that most requests use or wait for, so that they depend on no partition but their own. */
+    /**
+     * Returns the key that most requests use or wait for, so that they depend on no partition but their own. Among
+     * equals, prefers one that this node replicates.
+     */
     private Key mostSharedKey(List<TransactionCall<?>> calls, Set<Key> changed) {
         Key best = changed.iterator().next();
         Map<Key, Integer> users = new HashMap<>();
         for (TransactionCall<?> call : calls) {
             for (Key key : Iterables.limit(call.keys(), TransactionMessage.MAX_PARTS)) {
                 int weight = coordinator.contendedKeys().contains(key) ? 2 : 1;
-                if (changed.contains(key) && users.merge(key, weight, Integer::sum) > users.getOrDefault(best, 0)) {
+                int lead = changed.contains(key)
+                        ? users.merge(key, weight, Integer::sum) - users.getOrDefault(best, 0)
+                        : -1;
+                if (lead > 0 || (lead == 0 && !isLocal(best) && isLocal(key))) {
                     best = key;
                 }
             }
         }
         return best;
+    }
+
+    private boolean isLocal(Key key) {
+        return coordinator.plan(key).self() >= 0;
     }
 
     void free(Lease lease) {

@@ -122,6 +122,7 @@ final class ExecutionPhase implements Phase {
                 context.timers().after(Duration.ZERO, this::runRemaining);
                 return;
             } else if (!new Run(calls.get(runs.size()), now).start()) {
+                locks.lockPeers();
                 return;
             }
         }

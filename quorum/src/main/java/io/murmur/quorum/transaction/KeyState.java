@@ -32,6 +32,9 @@ final class KeyState {
     private @Nullable Cell proposed;
     private boolean isContended;
 
+    /** The near replica while it alone is asked to promise the ballot, and otherwise 0. */
+    private int near;
+
     KeyState(Key key, ReplicaPlan plan, Consistency level) {
         this.key = key;
         this.plan = plan;
@@ -66,6 +69,21 @@ final class KeyState {
 
     boolean isMajority(int replicas) {
         return rule.isMetBy(replicas & acceptors, plan);
+    }
+
+    /** Asks only one replica for its promise. It must form a majority with each other acceptor. */
+    void useNearReplica(int index) {
+        near = 1 << index;
+    }
+
+    /** Returns the only replica that is asked to promise the ballot, or 0 if a majority is. */
+    int near() {
+        return near;
+    }
+
+    /** Sends the next requests to all acceptors, without a condition. */
+    void useMajority() {
+        near = 0;
     }
 
     /** Returns the failure for a set of live replicas that is not a majority. */
@@ -113,9 +131,27 @@ final class KeyState {
         return found;
     }
 
-    /** Returns whether every later operation is certain to see the cell that was found. */
+    /** Returns whether every later operation is certain to see the cell that was found, once it is confirmed. */
     boolean isSettled() {
-        return found == null || isMajority(holders);
+        return found == null || isMajority(holders) || (holders & near) != 0;
+    }
+
+    /** Returns whether a peer's reply shows that the near replica's cell is settled on both. */
+    boolean isConfirmedBy(PeerReply.DigestReply reply) {
+        return reply.settledState() == PeerReply.SettledState.SETTLED
+                && Objects.equals(reply.digest(), found == null ? null : Digest.of(found));
+    }
+
+    boolean hasProposal() {
+        return proposed != null;
+    }
+
+    PeerRequest lock(long id, long deadlineNanos, Version promised) {
+        return new PeerRequest.Prepare(id, plan.epoch(), deadlineNanos, key, promised, promised);
+    }
+
+    PeerRequest readDigest(long id, long deadlineNanos) {
+        return new PeerRequest.ReadDigest(id, plan.epoch(), deadlineNanos, key, false);
     }
 
     /** Sets the cell that replaces the one that was found. Its version is the ballot. */
@@ -137,7 +173,8 @@ final class KeyState {
 
     PeerRequest accept(long id, long deadlineNanos, Cell cell, @Nullable Version basis, @Nullable Version next) {
         List<PeerReply.ProposalRecord> links = List.of(new PeerReply.ProposalRecord(cell.version(), basis));
-        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next);
+        Digest condition = near == 0 ? null : found == null ? Digest.ABSENT : Digest.of(found);
+        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next, condition);
     }
 
     /** Returns the size of the last cell that this transaction has read or written. */

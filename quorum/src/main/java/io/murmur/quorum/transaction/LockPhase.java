@@ -1,15 +1,18 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
+import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
@@ -26,8 +29,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Locks and reads keys for a {@link Transaction}. One request waits for a key's lock on a replica, and then runs the
  * prepare phase of Paxos, which writes nothing. The phase runs again whenever functions need further keys.
+ *
+ * <p>An <i>optimistic</i> attempt asks only each key's near replica, and so stays within its zone. The {@link
+ * CommitPhase} then checks that this replica was current.
  */
 final class LockPhase {
+
+    private static final int MAX_OPTIMISTIC_KEYS = 2 * TransactionMessage.MAX_PARTS;
 
     private final Transaction transaction;
     private final TransactionCoordinator coordinator;
@@ -40,6 +48,8 @@ final class LockPhase {
     private long waitStartNanos;
     private boolean isWaiting;
     private boolean hasProposed;
+    private boolean isOptimistic;
+    private boolean hasLockedPeers;
 
     LockPhase(Transaction transaction) {
         this.transaction = transaction;
@@ -62,6 +72,11 @@ final class LockPhase {
         return hasProposed;
     }
 
+    /** Returns whether some keys were locked only on their near replicas. */
+    boolean isOptimistic() {
+        return isOptimistic;
+    }
+
     /** Locks the keys that are not locked yet. Runs {@code next} unless the transaction is aborted. */
     void acquire(Collection<Key> wanted, Runnable next) {
         List<KeyState> added = new ArrayList<>();
@@ -76,7 +91,50 @@ final class LockPhase {
                 transaction.keys().put(key, added.getLast());
             }
         }
+        if (!added.isEmpty() && mayBeOptimistic(added)) {
+            added.forEach(this::chooseNearReplica);
+        }
         prepare(added, next);
+    }
+
+    /** Returns whether a conflict on these keys is unlikely, and would waste little work. */
+    private boolean mayBeOptimistic(List<KeyState> added) {
+        int total = transaction.keys().size();
+        return (isOptimistic || total == added.size())
+                && !hasLockedPeers
+                && total <= MAX_OPTIMISTIC_KEYS
+                && Iterables.all(transaction.calls(), TransactionCall::mayBeOptimistic)
+                && !Iterables.any(added, key -> coordinator.pessimisticKeys().contains(key.key()));
+    }
+
+    private void chooseNearReplica(KeyState key) {
+        ReplicaPlan plan = key.plan();
+        int near = context.plans().nearReplica(plan);
+        if (near >= 0
+                && plan.ring().version() >= ClusterVersion.V6
+                && !plan.isJoint()
+                && plan.rule(plan.paxosLevel(transaction.level())).requiredInCurrentList() == 2) {
+            key.useNearReplica(near);
+            isOptimistic = true;
+        }
+    }
+
+    /**
+     * Requests the locks that an optimistic attempt has omitted, so that other writers do not waste the work of a slow
+     * function. The replies are ignored, and the ballot is below that of the intents.
+     */
+    void lockPeers() {
+        if (!isOptimistic || hasLockedPeers || transaction.isOver()) {
+            return;
+        }
+        hasLockedPeers = true;
+        Participants participants = transaction.participants();
+        long deadlineNanos = participants.nextDeadline();
+        for (KeyState key : Iterables.filter(transaction.keys().values(), it -> it.near() != 0)) {
+            PeerRequest request = key.lock(participants.reserveIds(1), deadlineNanos, participants.owner());
+            participants.send(key.plan(), key.acceptors() & ~key.near(), request, null);
+        }
+        participants.flush();
     }
 
     /** Takes over a key that another coordinator has locked and read. */
@@ -122,8 +180,17 @@ final class LockPhase {
 
         @Override
         public PeerRequest request(KeyState key, long id, long deadlineNanos) {
-            return new PeerRequest.Prepare(
-                    id, key.plan().epoch(), deadlineNanos, key.key(), key.ballot(), key.ballot());
+            return key.lock(id, deadlineNanos, key.ballot());
+        }
+
+        @Override
+        public int targets(KeyState key) {
+            return key.near() == 0 ? key.acceptors() : key.near();
+        }
+
+        @Override
+        public boolean isQuorum(KeyState key, int replicas) {
+            return key.near() == 0 ? key.isMajority(replicas) : (replicas & key.near()) != 0;
         }
 
         @Override
@@ -144,6 +211,13 @@ final class LockPhase {
             Cell found = key.found();
             if (found != null && !key.ballot().isAfter(found.version())) {
                 onNoMajority(key, Transaction.observe(context, found.version()));
+                return;
+            }
+            if (TypedValue.dependsOnOtherKeys(found) && key.near() != 0) {
+                // Only a lock on a majority shows that an intent is abandoned, and only its promise allows a
+                // replacement.
+                key.useMajority();
+                preempted.add(key);
                 return;
             }
             if (TypedValue.dependsOnOtherKeys(found)) {
@@ -290,7 +364,7 @@ final class LockPhase {
             next.run();
         } else {
             hasProposed = true;
-            transaction.exchange(keys, new Accept(transaction, key -> {}, () -> transaction.abort(Duration.ZERO)));
+            transaction.exchange(keys, new Accept(transaction, () -> transaction.abort(Duration.ZERO)));
         }
     }
 }

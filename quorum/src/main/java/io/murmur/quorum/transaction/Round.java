@@ -46,6 +46,16 @@ final class Round {
             return key.found();
         }
 
+        /** Returns the replicas that get a key's request. A successful reply may add some. */
+        default int targets(KeyState key) {
+            return key.acceptors();
+        }
+
+        /** Returns whether the replies of these replicas suffice for {@link #onMajority}. */
+        default boolean isQuorum(KeyState key, int replicas) {
+            return key.isMajority(replicas);
+        }
+
         /** Returns whether a reply counts towards the key's majority. */
         default boolean isSuccess(KeyState key, int replica, PeerReply reply) {
             return isStored(reply);
@@ -143,7 +153,7 @@ final class Round {
     /** Sends the request for a key. A proposal is sent whole if {@code parent} is null, as in every resend. */
     private int send(Votes votes, int replicas, @Nullable Cell parent, long deadlineNanos) {
         PeerRequest request = exchange.request(votes.key, votes.id, deadlineNanos);
-        int bytes = participants.send(votes.key.plan(), replicas & votes.key.acceptors(), request, parent);
+        int bytes = participants.send(votes.key.plan(), replicas & exchange.targets(votes.key), request, parent);
         // A replica reads the whole cell to compute its digest.
         return request instanceof PeerRequest.ReadDigest ? bytes + votes.key.cellBytes() : bytes;
     }
@@ -156,7 +166,8 @@ final class Round {
     WaitCause waitCause() {
         Votes oldest = inFlight.isEmpty() ? null : inFlight.iterator().next();
         boolean awaitsDisk = oldest != null
-                && (oldest.key.plan().localMask() & oldest.key.acceptors() & ~(oldest.succeeded | oldest.failed)) != 0;
+                && (oldest.key.plan().localMask() & exchange.targets(oldest.key) & ~(oldest.succeeded | oldest.failed))
+                        != 0;
         return awaitsDisk ? WaitCause.DISK : WaitCause.REPLICA;
     }
 
@@ -180,6 +191,7 @@ final class Round {
         if (replica < 0 || (votes.succeeded & 1 << replica) != 0) {
             return;
         }
+        int asked = exchange.targets(votes.key);
         if (reply instanceof PeerReply.ParentMissing) {
             if (!isCancelled) {
                 send(votes, 1 << replica, null, participants.nextDeadline());
@@ -188,7 +200,10 @@ final class Round {
             votes.succeeded |= isStored(reply) ? 1 << replica : 0;
         } else if (exchange.isSuccess(votes.key, replica, reply)) {
             votes.succeeded |= 1 << replica;
-            if (votes.key.isMajority(votes.succeeded)) {
+            if (exchange.targets(votes.key) != asked) {
+                send(votes, ~asked, exchange.parent(votes.key), participants.nextDeadline());
+            }
+            if (exchange.isQuorum(votes.key, votes.succeeded)) {
                 finish(votes);
                 exchange.onMajority(votes.key);
             }
@@ -198,7 +213,8 @@ final class Round {
         } else {
             votes.failed |= 1 << replica;
             recordFailure(votes, reply);
-            if (!votes.key.isMajority(votes.succeeded | (context.plans().alive(votes.key.plan()) & ~votes.failed))) {
+            if (!exchange.isQuorum(
+                    votes.key, votes.succeeded | (context.plans().alive(votes.key.plan()) & ~votes.failed))) {
                 giveUp(votes, votes.failure);
             }
         }
@@ -213,7 +229,7 @@ final class Round {
                 && exchange.isCheapToRepeat()
                 && votes.failure == null
                 && inFlight.contains(votes)
-                && votes.key.isMajority(votes.succeeded | votes.failed);
+                && exchange.isQuorum(votes.key, votes.succeeded | votes.failed);
     }
 
     private static boolean isStored(PeerReply reply) {
@@ -242,7 +258,7 @@ final class Round {
                 return;
             } else if (context.plans().isOutdated(votes.key.plan())) {
                 giveUp(votes, new Failure.StaleRing(votes.key.plan().epoch(), Effect.NONE));
-            } else if (!votes.key.isMajority(alive | votes.succeeded)) {
+            } else if (!exchange.isQuorum(votes.key, alive | votes.succeeded)) {
                 giveUp(votes, votes.key.unavailable(alive | votes.succeeded));
             } else if (votes.failed != 0 && votes.failure == null && idleTicks > 1) {
                 // The deciding replica may be frozen, and another attempt does not need it.
@@ -307,7 +323,7 @@ final class Round {
     @Nullable
     KeyState silentKey() {
         for (Votes votes : inFlight) {
-            if (!votes.key.isMajority(votes.succeeded | participants.responsive(votes.key.plan()))) {
+            if (!exchange.isQuorum(votes.key, votes.succeeded | participants.responsive(votes.key.plan()))) {
                 return votes.key;
             }
         }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@link LockPhase}: lock the keys, have a ballot promised, and read them.
  *   <li>{@link ExecutionPhase}: run the functions, and lock the further keys that they use.
- *   <li>{@link CommitPhase}: store an intent in each changed key, validate all keys, and store the decision.
+ *   <li>{@link CommitPhase}: store an intent in each changed key, validate the others, and store the decision.
  *   <li>{@link ReleasePhase}: after the replies, replace the intents with the final values.
  * </ol>
  *
@@ -136,7 +136,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         if (record == null && !changes.isEmpty()) {
             record = coordinator.decisions().acquire(batch.calls(), changes.keySet());
         }
-        if (record != null && mayTransfer && !waiters.isEmpty() && batch.arePending()) {
+        if (record != null && mayTransfer && !isOptimistic() && !waiters.isEmpty() && batch.arePending()) {
             TransferPhase transfer = TransferPhase.start(this, changes, record, waiters);
             if (transfer != null) {
                 enter(transfer);
@@ -165,6 +165,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
         context.counters().increment(QuorumCounter.TRANSACTION_TRANSFERS);
         recordWait(WaitCause.CONFLICT);
+        keys.keySet().forEach(coordinator.pessimisticKeys()::add);
         List<TransactionCall<?>> own = batch.remove(call -> true);
         abort(Duration.ZERO);
         coordinator.close(callId, from);
@@ -351,6 +352,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
             KeyState silent = silentKey();
             if (calls().stream().allMatch(TransactionCall::isCompleted)) {
                 abort(Duration.ZERO);
+            } else if (isOptimistic() && round != null && locks.hasWaited(maxSharedDelay())) {
+                restartWithoutNearReplicas(round.keysInFlight());
             } else if (silent != null && (isBlocking || calls().size() > 1 || sender != null)) {
                 awaitPartition(silent.key(), silent.key());
             } else if (phase instanceof ExecutionPhase
@@ -364,6 +367,24 @@ final class Transaction implements PeerCalls.ReplyHandler {
             participants.changeLocks(LockAction.UNLOCK_ALL);
             isBlocking = false;
         }
+    }
+
+    /** Aborts an optimistic attempt whose near replicas may be frozen, or have queued the requests for these keys. */
+    private void restartWithoutNearReplicas(Set<Key> awaited) {
+        for (KeyState key : keys.values()) {
+            if (key.near() != 0 && awaited.contains(key.key())) {
+                context.plans().avoid(key.plan().node(Integer.numberOfTrailingZeros(key.near())));
+            }
+        }
+        if (batch.isGroup()) {
+            stopSharing();
+        } else {
+            retry();
+        }
+    }
+
+    boolean isOptimistic() {
+        return locks.isOptimistic();
     }
 
     private @Nullable KeyState silentKey() {
@@ -394,7 +415,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     /** Handles a key that got no majority in a round; see {@link Round.Exchange#onNoMajority}. */
     void onNoMajority(Key key, @Nullable Failure failure) {
-        if (failure == null || failure instanceof Failure.StaleRing) {
+        if (failure == null || failure instanceof Failure.StaleRing || isOptimistic()) {
             retry();
         } else if (failure instanceof Failure.Unavailable) {
             awaitPartition(key, key);
@@ -439,11 +460,16 @@ final class Transaction implements PeerCalls.ReplyHandler {
         }
     }
 
-    /** Aborts, and runs all requests again after a backoff. */
+    /** Aborts, and runs all requests again after a backoff, or immediately if this attempt was optimistic. */
     void retry() {
         if (!isOver) {
             context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
             calls().forEach(TransactionCall::markRepeated);
+            if (isOptimistic()) {
+                keys.keySet().forEach(coordinator.pessimisticKeys()::add);
+                abort(Duration.ZERO, mayTransfer);
+                return;
+            }
             int failures = calls().stream()
                     .mapToInt(TransactionCall::countFailedAttempt)
                     .max()
@@ -454,6 +480,10 @@ final class Transaction implements PeerCalls.ReplyHandler {
 
     /** Aborts, and runs the remaining requests again after a delay. Does nothing if the transaction is over. */
     void abort(Duration delay) {
+        abort(delay, false);
+    }
+
+    private void abort(Duration delay, boolean mayShare) {
         if (isOver) {
             return;
         }
@@ -471,7 +501,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             case CommitPhase commit -> commit.rollBack();
             case ReleasePhase ignored -> throw Invariants.fail("a transaction was released before it was over");
         }
-        coordinator.resubmit(List.copyOf(calls()), delay, false);
+        coordinator.resubmit(List.copyOf(calls()), delay, mayShare);
     }
 
     // ---- the end

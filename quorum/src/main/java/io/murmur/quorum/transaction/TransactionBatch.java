@@ -37,6 +37,7 @@ final class TransactionBatch {
     boolean tryAdd(TransactionCall<?> call) {
         boolean fits = isJoinable
                 && !call.isInteractive()
+                && (call.mayBeOptimistic() || !transaction.isOptimistic())
                 && call.level().equals(level)
                 && calls.size() < MAX_CALLS
                 && declaredKeys.size() + call.keys().size() <= MAX_JOINED_KEYS;

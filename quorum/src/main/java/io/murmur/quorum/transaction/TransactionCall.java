@@ -132,6 +132,11 @@ final class TransactionCall<R> implements WaitRecorder {
         return request.function().isInteractive();
     }
 
+    /** Returns whether the request may be part of an {@linkplain LockPhase optimistic} attempt. */
+    boolean mayBeOptimistic() {
+        return !isRepeated && !request.function().needsMajorityLocks();
+    }
+
     int wrongRuns() {
         return wrongRuns;
     }

@@ -55,6 +55,9 @@ public final class TransactionCoordinator {
     private final GroupCommit groups;
     private final RecentSet<Key> contendedKeys;
 
+    /** The keys on which an optimistic attempt is likely to fail, because other nodes use them too. */
+    private final RecentSet<Key> pessimisticKeys;
+
     /** Distinguishes this shard's versions from those that other shards issue for the same key at the same time. */
     private final Supplier<NodeId> identity;
 
@@ -80,6 +83,7 @@ public final class TransactionCoordinator {
         this.decisions = new DecisionRecords(this);
         this.groups = new GroupCommit(this);
         this.resolver = new LockResolver(this);
+        this.pessimisticKeys = new RecentSet<>(context);
         this.contendedKeys = new RecentSet<>(context);
     }
 
@@ -289,6 +293,10 @@ public final class TransactionCoordinator {
 
     RecentSet<Key> contendedKeys() {
         return contendedKeys;
+    }
+
+    RecentSet<Key> pessimisticKeys() {
+        return pessimisticKeys;
     }
 
     Set<ReleasePhase> releases() {

@@ -29,6 +29,11 @@ abstract class AlteredPromises implements PaxosPromises {
     }
 
     @Override
+    public void afterIntentLeases(Runnable task) {
+        promises.afterIntentLeases(task);
+    }
+
+    @Override
     public Cell beforeWrite(Key key, Cell cell) {
         return promises.beforeWrite(key, cell);
     }

@@ -111,8 +111,9 @@ class TransactionInbox {
     final void changeLocks(NodeId from, Requests message, LockAction action) {
         List<Integer> slots =
                 message.requests().stream().map(request -> request.key().slot()).toList();
-        engine.receive(
-                from, new ChangeLocks(message.id(), message.epoch(), Long.MAX_VALUE, message.owner(), action, slots));
+        // With the attempt's id, an unlock would also claim that the attempt is over.
+        long id = action == LockAction.UNLOCK_ALL ? ~message.id() : message.id();
+        engine.receive(from, new ChangeLocks(id, message.epoch(), Long.MAX_VALUE, message.owner(), action, slots));
     }
 
     static Requests withRequests(Requests it, List<PeerRequest> requests) {

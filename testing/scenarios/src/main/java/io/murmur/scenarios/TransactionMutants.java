@@ -11,6 +11,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.Table;
+import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.TransactionFunction;
@@ -20,6 +21,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
+import io.murmur.cluster.message.TransactionMessage.Requests;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -67,10 +69,58 @@ final class TransactionMutants {
             "TransactionSafetyTest#rerunsIfKeyChangesWhileFunctionRuns",
             onInbox((engine, environment) -> new SkippingValidation(engine, environment, false)));
 
-    /** A transaction does not validate that its intents are still there. */
+    /** A transaction does not validate its intents, although their leases may have expired. */
     static final Mutant SKIP_INTENT_VALIDATION = new Mutant(
             "TransactionSafetyTest#takesEffectOnlyAfterItsLastIntent",
             onInbox((engine, environment) -> new SkippingValidation(engine, environment, true)));
+
+    /** An intent gets no lease, so its replica reveals at once that it has been overwritten. */
+    static final Mutant IGNORE_INTENT_LEASES = new Mutant(
+            "TwoRoundTripsTest#transactionFollowsAClearThatWasSeenBeforeItsLastIntent",
+            onIntent(it -> new PeerRequest.Accept(
+                    it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.cell(), it.links(), null, it.basis())));
+
+    /** A new replica takes over while its source has leases. */
+    static final Mutant HAND_OVER_DURING_LEASE =
+            new Mutant("TwoRoundTripsTest#bootstrapWaitsForTheLeasesOfItsSource", new Mutation() {
+                @Override
+                PaxosPromises mutatePromises(PaxosPromises promises) {
+                    return new AlteredPromises(promises) {
+                        @Override
+                        public void afterIntentLeases(Runnable task) {
+                            task.run();
+                        }
+                    };
+                }
+            });
+
+    /** A peer accepts an intent without comparing its own cell with that of the near replica. */
+    static final Mutant STORE_INTENT_UNCONDITIONALLY =
+            new Mutant("TwoRoundTripsTest#rerunsIfNearReplicaIsStale", onIntent(PeerRequest.Accept::unconditional));
+
+    /** An optimistic attempt relies on a value that only the near replica has. */
+    static final Mutant SKIP_CONFIRMATION = new Mutant(
+            "TwoRoundTripsTest#valueOfNearReplicaStaysOnceItWasRead",
+            onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
+                private @Nullable Digest near;
+
+                @Override
+                List<PeerReply> replies(List<PeerReply> sent) {
+                    return sent.stream().map(this::confirm).toList();
+                }
+
+                private PeerReply confirm(PeerReply reply) {
+                    if (reply instanceof PeerReply.Promised it && it.cell() != null) {
+                        near = Digest.of(it.cell());
+                    }
+                    return reply instanceof PeerReply.DigestReply it
+                                    && it.digest() != null
+                                    && near != null
+                                    && near.version().isAfter(it.digest().version())
+                            ? new PeerReply.DigestReply(it.id(), it.epoch(), near, it.settledState())
+                            : reply;
+                }
+            }));
 
     /** A transaction validates its reads while it stores its intents. That is serializable, but not strictly. */
     static final Mutant VALIDATE_WITH_INTENTS =
@@ -313,6 +363,20 @@ final class TransactionMutants {
                             it.origin())));
 
     private TransactionMutants() {}
+
+    private static Mutation onIntent(UnaryOperator<PeerRequest.Accept> change) {
+        return onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
+            @Override
+            void serve(NodeId from, Requests message) {
+                List<PeerRequest> changed = message.requests().stream()
+                        .map(it -> it instanceof PeerRequest.Accept accept && accept.next() != null
+                                ? change.apply(accept)
+                                : it)
+                        .toList();
+                super.serve(from, withRequests(message, changed));
+            }
+        });
+    }
 
     private static ClientRequest.Commit withSteps(
             ClientRequest.Commit commit,

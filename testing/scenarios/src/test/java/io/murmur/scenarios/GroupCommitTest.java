@@ -92,7 +92,7 @@ class GroupCommitTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "SPLIT_GROUP_ON_SLOW_NETWORK"})
     void slowRoundTripsDoNotSplitAGroup(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         cluster.world.conditions(new NetworkConditions(0, 0, 75_000, 75_000, 0, 75_000));
 
         incrementEach(cluster, KEYS).forEach(Pending::result);

@@ -82,7 +82,7 @@ class RequestWaitsTest {
     }
 
     private Timed increment() {
-        return transact(cluster.slowly(Duration.ZERO, List.of(), List.of(A, B)));
+        return transact(TransactionCluster.pessimistic(cluster.slowly(Duration.ZERO, List.of(), List.of(A, B))));
     }
 
     private Timed call(LongFunction<ClientRequest> request) {

@@ -78,6 +78,7 @@ final class TransactionCluster {
     private Consumer<Sent> observer = sent -> {};
     private long lastTransactionMessageNanos;
     private boolean isStopped;
+    private boolean needsMajorityLocks;
 
     TransactionCluster(Mutant mutant) {
         this(mutant, 3, 1);
@@ -121,6 +122,27 @@ final class TransactionCluster {
         processes.put(environment.id(), process);
         networks.put(environment.id(), environment.network());
         return process;
+    }
+
+    /** Makes all transactions lock their keys on a majority, as they otherwise do only after a conflict. */
+    TransactionCluster withMajorityLocks() {
+        needsMajorityLocks = true;
+        return this;
+    }
+
+    /** Returns a function that is never part of an optimistic attempt. */
+    static <R> TransactionFunction<R> pessimistic(TransactionFunction<R> function) {
+        return new TransactionFunction<>() {
+            @Override
+            public CompletableFuture<R> run(TransactionView view) {
+                return function.run(view);
+            }
+
+            @Override
+            public boolean needsMajorityLocks() {
+                return true;
+            }
+        };
     }
 
     private static NodeId node(int number) {
@@ -377,7 +399,9 @@ final class TransactionCluster {
 
     <R> Pending<R> submit(
             NodeId node, List<Key> declared, Duration timeout, Requester requester, TransactionFunction<R> function) {
-        return start(node, (process, callback) -> process.transact(declared, timeout, requester, function, callback));
+        TransactionFunction<R> used =
+                needsMajorityLocks && !function.needsMajorityLocks() ? pessimistic(function) : function;
+        return start(node, (process, callback) -> process.transact(declared, timeout, requester, used, callback));
     }
 
     /** Starts any request in a node's process. */

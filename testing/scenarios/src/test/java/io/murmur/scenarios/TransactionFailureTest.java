@@ -63,6 +63,12 @@ class TransactionFailureTest {
         }
     }
 
+    /** Starts a transaction that increments two keys, and has to validate a third one. */
+    private static Pending<List<Integer>> incrementAndRead(TransactionCluster cluster) {
+        List<Key> read = List.of(TransactionCluster.C, A, B);
+        return cluster.transact(FIRST, read, view -> increment(view, read, BOTH));
+    }
+
     static Stream<Arguments> stagesAndUsers() {
         return Stream.of(INTENT, VALIDATE, DECIDE, RELEASE)
                 .flatMap(stage -> Stream.of(NextUser.values()).map(user -> Arguments.of(stage, user)));
@@ -73,7 +79,7 @@ class TransactionFailureTest {
     void keysAreUsableSoonAfterCoordinatorDies(TransactionStage stage, NextUser user) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         Hold lost = cluster.hold(sent -> sent.is(stage) && sent.from().equals(FIRST));
-        cluster.increment(FIRST, BOTH);
+        incrementAndRead(cluster);
         lost.await();
         cluster.lose(FIRST);
 
@@ -125,7 +131,7 @@ class TransactionFailureTest {
     void keysAreUsableSoonAfterCoordinatorFreezes(TransactionStage stage, NextUser user) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         Hold delayed = cluster.hold(sent -> sent.is(stage) && sent.from().equals(FIRST));
-        Pending<List<Integer>> frozen = cluster.increment(FIRST, BOTH);
+        Pending<List<Integer>> frozen = incrementAndRead(cluster);
         delayed.await();
         cluster.world.stall(FIRST, Duration.ofMillis(900));
         delayed.drop();
@@ -169,7 +175,7 @@ class TransactionFailureTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"200, 400", "4000, 2000", "20000, 5000"})
+    @CsvSource({"210, 400", "4000, 2000", "20000, 5000"})
     void leaseIsHalfOfTheAgeWithinBounds(long ageMillis, long leaseMillis) {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         cluster.transactAsync(FIRST, BOTH, view -> new CompletableFuture<Boolean>());
@@ -331,7 +337,7 @@ class TransactionFailureTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "HOLD_LOCKS_DURING_OUTAGE"})
     void requestForSilentPartitionGivesUpItsOtherLocks(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant, 5, 1);
+        TransactionCluster cluster = new TransactionCluster(mutant, 5, 1).withMajorityLocks();
         Key healthy = disablePartitionOfB(cluster, false).getFirst();
         cluster.increment(FIRST, List.of(healthy, B));
         cluster.world.run(Duration.ofMillis(20));

@@ -46,7 +46,7 @@ class TransactionFlowControlTest {
     @ParameterizedTest
     @CsvSource({"NONE, 4", "SEND_ALL_BYTES_AT_ONCE, 6"})
     void limitsBytesInFlight(Mutant mutant, int expectedMebibytes) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Hold intents = cluster.hold(sent -> sent.is(TransactionStage.INTENT));
         Pending<?> request = writeMebibytes(cluster, 6);
         intents.await();
@@ -62,7 +62,7 @@ class TransactionFlowControlTest {
     @ParameterizedTest
     @CsvSource({"NONE, 1, 3", "NONE, 4, 1", "RESEND_LARGE_CELLS_EARLY, 4, 3"})
     void waitsLongerBeforeItResendsLargeCells(Mutant mutant, int mebibytes, int expectedSends) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Hold intents = cluster.hold(sent -> sent.is(TransactionStage.INTENT));
         Pending<?> request = writeMebibytes(cluster, mebibytes);
         cluster.world.run(Duration.ofMillis(550));

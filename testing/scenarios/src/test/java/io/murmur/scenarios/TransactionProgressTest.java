@@ -179,7 +179,7 @@ class TransactionProgressTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "IGNORE_WOUNDS"})
     void transactionsThatLockInOppositeOrderDoNotDeadlock(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Duration work = Duration.ofMillis(10);
         Pending<List<Integer>> forward =
                 cluster.submit(FIRST, List.of(A), Duration.ofSeconds(1), cluster.slowly(work, BOTH, BOTH));

@@ -48,7 +48,7 @@ class TransactionSafetyTest {
     @ParameterizedTest
     @CsvSource({"NONE, 7", "VALIDATE_WITH_INTENTS, 7", "SKIP_READ_VALIDATION, 0"})
     void rerunsIfKeyChangesWhileFunctionRuns(Mutant mutant, int expected) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Hold renewals = cluster.dropRenewals();
         Pending<List<Integer>> transaction =
                 cluster.transactAsync(FIRST, BOTH, cluster.slowly(Duration.ofMillis(700), BOTH, List.of(B)));
@@ -65,7 +65,7 @@ class TransactionSafetyTest {
     @ParameterizedTest
     @CsvSource({"NONE, false", "VALIDATE_WITH_INTENTS, false", "NONE, true", "SKIP_INTENT_VALIDATION, true"})
     void takesEffectOnlyAfterItsLastIntent(Mutant mutant, boolean writesA) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         cluster.put(SECOND, A, 1).result();
         Hold renewals = cluster.dropRenewals();
         Hold lastIntent = cluster.hold(sent -> sent.is(INTENT) && sent.isFor(B));
@@ -87,7 +87,7 @@ class TransactionSafetyTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "SKIP_READ_VALIDATION"})
     void readOnlyTransactionSeesAllOrNothingOfAnother(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Hold renewals = cluster.dropRenewals();
         Hold secondLock = cluster.hold(
                 sent -> sent.is(LOCK) && sent.isFor(B) && sent.from().equals(FIRST));
@@ -158,7 +158,7 @@ class TransactionSafetyTest {
 
     /** Returns a cluster in which only the first replica has a value of A, and the third takes no part in locking. */
     private static TransactionCluster withValueOnFirstReplica(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         cluster.put(FIRST, A, 0).result();
         cluster.world.run(Duration.ofMillis(100));
         Version version = Objects.requireNonNull(cluster.stored(FIRST, A)).version();
@@ -171,7 +171,7 @@ class TransactionSafetyTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "ROLL_BACK_WITHOUT_MAJORITY"})
     void rollbackOfMinorityIntentLosesNoWrite(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Hold renewals = cluster.dropRenewals();
         Hold intents = cluster.hold(
                 sent -> sent.is(INTENT) && sent.isFor(A) && !sent.to().equals(FIRST));
@@ -227,10 +227,11 @@ class TransactionSafetyTest {
     @ParameterizedTest
     @ValueSource(strings = {"NONE", "COMMIT_OVERWRITES_ABORT"})
     void abortedTransactionCannotCommit(Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Hold renewals = cluster.dropRenewals();
         Hold validations = cluster.hold(sent -> sent.hasReply(PeerReply.DigestReply.class));
-        Pending<List<Integer>> transaction = cluster.increment(FIRST, BOTH);
+        Pending<List<Integer>> transaction =
+                cluster.transact(FIRST, List.of(A, B, C), view -> increment(view, List.of(C), BOTH));
         cluster.world.run(Duration.ofMillis(50));
         Hold repeated = cluster.hold(sent -> sent.is(VALIDATE));
 
@@ -276,13 +277,13 @@ class TransactionSafetyTest {
     @Test
     void requestThatTimedOutWithoutEffectIsNotCommittedWithItsBatch() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        Hold validations = cluster.hold(sent -> sent.hasReply(PeerReply.DigestReply.class));
+        Hold acknowledgements = cluster.hold(sent -> sent.hasReply(PeerReply.Accepted.class));
         Pending<List<Integer>> patient = cluster.increment(FIRST, BOTH);
         Pending<List<Integer>> impatient =
                 cluster.submit(FIRST, BOTH, Duration.ofMillis(50), cluster.slowly(Duration.ZERO, BOTH, BOTH));
 
         assertThat(impatient.failure().effect()).isEqualTo(Failure.Effect.NONE);
-        validations.release();
+        acknowledgements.release();
 
         assertThat(patient.result()).containsExactly(0, 0);
         assertThat(cluster.read(BOTH)).containsExactly(1, 1);

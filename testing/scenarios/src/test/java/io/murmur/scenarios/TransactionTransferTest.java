@@ -15,10 +15,10 @@ import static io.murmur.scenarios.TransactionStage.DECIDE;
 import static io.murmur.scenarios.TransactionStage.INTENT;
 import static io.murmur.scenarios.TransactionStage.LOCK;
 import static io.murmur.scenarios.TransactionStage.RELEASE;
-import static io.murmur.scenarios.TransactionStage.VALIDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
+import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.cluster.message.TransactionMessage.Progress;
@@ -74,7 +74,7 @@ class TransactionTransferTest {
     private static final Duration MAX_RECOVERY = Duration.ofMillis(650);
 
     private static TransactionCluster cluster(Mutant mutant, int nodes) {
-        TransactionCluster cluster = new TransactionCluster(mutant, nodes, 1);
+        TransactionCluster cluster = new TransactionCluster(mutant, nodes, 1).withMajorityLocks();
         // A straggler could change the order of the waiters.
         cluster.world.conditions(cluster.world.conditions().withDelays(700, 0, 800));
         return cluster;
@@ -192,13 +192,13 @@ class TransactionTransferTest {
 
         List<Pending<List<Integer>>> start(TransactionCluster cluster) {
             if (this == SLOW_COMMIT || this == ABORT) {
-                Hold validation =
-                        cluster.hold(sent -> sent.is(VALIDATE) && sent.from().equals(THIRD));
+                Hold intents =
+                        cluster.hold(sent -> sent.is(INTENT) && sent.from().equals(THIRD));
                 cluster.world.after(Duration.ofMillis(180), () -> {
                     if (this == ABORT) {
-                        validation.refuse(new Failure.StaleRing(1, Failure.Effect.NONE));
+                        intents.refuse(new Failure.StaleRing(1, Failure.Effect.NONE));
                     }
-                    validation.release();
+                    intents.release();
                 });
             }
             return chain(
@@ -305,10 +305,10 @@ class TransactionTransferTest {
     @ValueSource(strings = {"NONE", "SKIP_TRANSFER_HEARTBEAT"})
     void senderWaitsForASlowCommit(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
-        Hold validation = cluster.hold(sent -> sent.is(VALIDATE) && sent.from().equals(THIRD));
+        Hold intents = cluster.hold(sent -> sent.is(INTENT) && sent.from().equals(THIRD));
         List<Pending<List<Integer>>> requests = chain(cluster, THREE);
         cluster.world.run(Duration.ofMillis(800));
-        validation.release();
+        intents.release();
 
         assertAppliedOnce(cluster, requests);
         assertThat(cluster.total(QuorumCounter.TRANSACTION_RECOVERIES) == 0).isEqualTo(mutant == Mutant.NONE);
@@ -319,7 +319,7 @@ class TransactionTransferTest {
     @ValueSource(strings = {"NONE", "COMMIT_AFTER_SENDER_TIMEOUT"})
     void requestThatHasTimedOutDoesNotCommitMuchLater(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
-        Hold validation = cluster.hold(sent -> sent.is(VALIDATE) && sent.from().equals(SECOND));
+        Hold intents = cluster.hold(sent -> sent.is(INTENT) && sent.from().equals(SECOND));
         List<Pending<List<Integer>>> requests = chain(
                 cluster,
                 TWO,
@@ -329,7 +329,7 @@ class TransactionTransferTest {
 
         assertThat(requests.getFirst().failure().effect()).isEqualTo(Failure.Effect.UNKNOWN);
         cluster.world.run(Duration.ofMillis(200));
-        validation.release();
+        intents.release();
 
         assertThat(requests.getLast().result()).containsOnly(mutant == Mutant.NONE ? 0 : 1);
         cluster.finish();
@@ -342,7 +342,7 @@ class TransactionTransferTest {
         FIRST_TRANSFER(Sent::isTransfer),
         SECOND_TRANSFER(sent -> sent.isTransfer() && sent.to().equals(THIRD)),
         INTENTS(sent -> sent.is(INTENT)),
-        VALIDATION(sent -> sent.is(VALIDATE) && sent.from().equals(THIRD)),
+        ACKNOWLEDGEMENTS(sent -> sent.hasReply(PeerReply.Accepted.class)),
         DECISION(sent -> sent.is(DECIDE)),
         FIRST_OUTCOME(sent -> sent.is(Status.COMMITTED)),
         SECOND_OUTCOME(sent -> sent.is(Status.COMMITTED) && sent.to().equals(FIRST));

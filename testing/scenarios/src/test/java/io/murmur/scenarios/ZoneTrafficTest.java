@@ -59,11 +59,11 @@ class ZoneTrafficTest {
         /** Overwrites the only field of a hash. */
         HSET(1, 360, 360, 360),
         /** Runs {@link #HSET}, {@link #INCR} and {@link #SET} on three keys. */
-        MULTI(4, 4_550, 5_870, 6_660),
+        MULTI(2, 2_580, 3_220, 3_640),
         /** Like {@link #MULTI}, and creates a hash at an undeclared key. */
-        SCRIPT(5, 5_460, 7_230, 8_640),
+        SCRIPT(2, 2_960, 3_830, 4_670),
         /** Overwrites 20 values of 100 bytes. */
-        MSET(4, 21_590, 23_070, 29_920),
+        MSET(2, 8_770, 9_720, 14_260),
         /** Sets the TTL of 10 kB. */
         EXPIRE_10_KB(1, 290, 290, 290),
         /** Overwrites one short field in a hash of 2 kB. */

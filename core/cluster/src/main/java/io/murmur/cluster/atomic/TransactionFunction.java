@@ -35,4 +35,9 @@ public interface TransactionFunction<R> {
     default boolean isInteractive() {
         return false;
     }
+
+    /** Returns whether even the first run must exclude other writers of its keys, at the cost of a round trip. */
+    default boolean needsMajorityLocks() {
+        return isInteractive();
+    }
 }

@@ -32,6 +32,7 @@ public sealed interface TransactionMessage extends PeerMessage {
 
     /**
      * The requests of one phase for one replica. A {@link PeerRequest.Prepare} first waits for the lock on its key.
+     * A conditional {@link PeerRequest.Accept} takes the lock if it is free, and is rejected otherwise.
      *
      * @param owner identifies the attempt as the owner of locks
      * @param priority the transaction's age, which it keeps in all attempts; older transactions get locks first
@@ -53,7 +54,12 @@ public sealed interface TransactionMessage extends PeerMessage {
 
         @Override
         public int sinceVersion() {
-            return requests.stream().mapToInt(PeerRequest::sinceVersion).max().orElse(ClusterVersion.V5);
+            return requests.stream()
+                    .mapToInt(request -> request instanceof PeerRequest.Accept accept && accept.basis() != null
+                            ? ClusterVersion.V6
+                            : request.sinceVersion())
+                    .max()
+                    .orElse(ClusterVersion.V5);
         }
     }
 

@@ -385,6 +385,11 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
             return task.isInteractive();
         }
 
+        @Override
+        public boolean needsMajorityLocks() {
+            return isSlow || isInteractive();
+        }
+
         private CompletableFuture<Object> rerun(TransactionView view) {
             if (!isSlow) {
                 return runOnce(view);
