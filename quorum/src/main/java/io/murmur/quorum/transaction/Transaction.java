@@ -327,7 +327,8 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 if (!waiting.isOver() && !isOver) {
                     context.counters().increment(QuorumCounter.TRANSACTION_CONFLICTS);
                     calls().forEach(TransactionCall::markRepeated);
-                    abort(Duration.ZERO);
+                    // Nodes that have shared a commit request their next locks together, and often wound each other.
+                    abort(Duration.ZERO, mayTransfer && batch.isJoinable());
                 }
             });
         }

@@ -35,7 +35,10 @@ final class TransactionBatch {
 
     /** Adds a request, or returns false if it is too late or does not fit. */
     boolean tryAdd(TransactionCall<?> call) {
+        // After a conflict, only its age keeps a request from starving.
+        boolean wouldLoseAge = call.isRepeated() && transaction.priority().isAfter(call.priority());
         boolean fits = isJoinable
+                && !wouldLoseAge
                 && !call.isInteractive()
                 && (call.mayBeOptimistic() || !transaction.isOptimistic())
                 && call.level().equals(level)

@@ -136,6 +136,25 @@ class TransactionTransferTest {
         assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isOne();
     }
 
+    @Test
+    void batchThatIsWoundedBeforeItRunsStillSharesCommit() {
+        TransactionCluster cluster = cluster(Mutant.NONE, 3);
+        Runnable unblock = block(cluster, List.of(A));
+        Hold olderLocks = cluster.hold(sent -> sent.is(LOCK) && sent.from().equals(SECOND));
+        Pending<List<Integer>> older = cluster.increment(SECOND, BOTH);
+        cluster.world.run(Duration.ofMillis(5));
+        Pending<List<Integer>> younger = cluster.increment(THIRD, BOTH);
+        cluster.world.run(Duration.ofMillis(5));
+
+        olderLocks.release();
+        cluster.world.run(Duration.ofMillis(5));
+        unblock.run();
+
+        assertAppliedOnce(cluster, List.of(older, younger));
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_CONFLICTS)).isPositive();
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_COMMITS)).isOne();
+    }
+
     /** Each node has one client, so each request is a batch. */
     @Test
     void contendingNodesShareCommits() {
