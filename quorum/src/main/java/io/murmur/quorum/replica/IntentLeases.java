@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delays the replies that would reveal that a recent intent was overwritten without being resolved, as a clear or a
  * blind write can do. A transaction that stores all its intents within {@link #TRUSTED_NANOS} therefore need not
- * validate them (decision 0066). A lease ends when its intent is resolved, or after 300 ms on the monotonic clock.
- * Confined to the shard's thread.
+ * validate them (decision 0066). A lease ends when its intent is resolved or its attempt is aborted, or after 300 ms on
+ * the monotonic clock. Confined to the shard's thread.
  */
 public final class IntentLeases {
 
-    /** The time after sending an intent for which a coordinator relies on its leases. Allows for unequal clock rates. */
+    /** The time after sending an intent for which a coordinator relies on its leases. Clock rates may differ. */
     public static final long TRUSTED_NANOS = Duration.ofMillis(200).toNanos();
 
     private static final long LEASE_NANOS = Duration.ofMillis(300).toNanos();

@@ -74,7 +74,7 @@ final class TransactionMutants {
             "TransactionSafetyTest#takesEffectOnlyAfterItsLastIntent",
             onInbox((engine, environment) -> new SkippingValidation(engine, environment, true)));
 
-    /** An intent gets no lease, so its replica reveals at once that it has been overwritten. */
+    /** An intent gets no lease, so its replica reveals immediately that it has been overwritten. */
     static final Mutant IGNORE_INTENT_LEASES = new Mutant(
             "TwoRoundTripsTest#transactionFollowsAClearThatWasSeenBeforeItsLastIntent",
             onIntent(it -> new PeerRequest.Accept(

@@ -59,11 +59,11 @@ class ZoneTrafficTest {
         /** Overwrites the only field of a hash. */
         HSET(1, 360, 360, 360),
         /** Runs {@link #HSET}, {@link #INCR} and {@link #SET} on three keys. */
-        MULTI(2, 2_580, 3_220, 3_640),
+        MULTI(2, 2_420, 2_870, 3_220),
         /** Like {@link #MULTI}, and creates a hash at an undeclared key. */
-        SCRIPT(2, 2_960, 3_830, 4_670),
+        SCRIPT(2, 2_740, 3_380, 4_080),
         /** Overwrites 20 values of 100 bytes. */
-        MSET(2, 8_770, 9_720, 14_260),
+        MSET(2, 8_640, 9_530, 13_730),
         /** Sets the TTL of 10 kB. */
         EXPIRE_10_KB(1, 290, 290, 290),
         /** Overwrites one short field in a hash of 2 kB. */

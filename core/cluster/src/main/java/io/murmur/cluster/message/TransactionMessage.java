@@ -54,12 +54,7 @@ public sealed interface TransactionMessage extends PeerMessage {
 
         @Override
         public int sinceVersion() {
-            return requests.stream()
-                    .mapToInt(request -> request instanceof PeerRequest.Accept accept && accept.basis() != null
-                            ? ClusterVersion.V6
-                            : request.sinceVersion())
-                    .max()
-                    .orElse(ClusterVersion.V5);
+            return requests.stream().mapToInt(PeerRequest::sinceVersion).max().orElse(ClusterVersion.V5);
         }
     }
 
