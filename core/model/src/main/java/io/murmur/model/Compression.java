@@ -38,6 +38,10 @@ public final class Compression {
      * @throws IOException if the library cannot be loaded from either directory
      */
     public static void loadLibrary(Path fallback) throws IOException {
+        // With an embedded node, this class may be on the module path while the library is on the class path.
+        Compression.class
+                .getModule()
+                .addReads(ClassLoader.getSystemClassLoader().getUnnamedModule());
         try {
             Native.load();
         } catch (LinkageError ignored) {

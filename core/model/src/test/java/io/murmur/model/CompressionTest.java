@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.github.luben.zstd.Zstd;
 import io.murmur.fixtures.SampleValues;
+import java.lang.module.Configuration;
+import java.lang.module.ModuleFinder;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CompressionTest {
     private final Random random = new Random(1);
@@ -113,6 +117,23 @@ class CompressionTest {
                 }
             }
         }
+    }
+
+    /** Build tools use this layout for a modular application whose tests start an embedded node. */
+    @Test
+    void namedModuleLoadsTheLibraryFromTheClassPath(@TempDir Path folder) throws Exception {
+        String module = "io.murmur.model";
+        Configuration modules = ModuleLayer.boot()
+                .configuration()
+                .resolve(ModuleFinder.of(Path.of("target/classes")), ModuleFinder.of(), List.of(module));
+        Class<?> compression = ModuleLayer.boot()
+                .defineModulesWithOneLoader(modules, Zstd.class.getClassLoader())
+                .findLoader(module)
+                .loadClass(Compression.class.getName());
+
+        compression.getMethod("loadLibrary", Path.class).invoke(null, folder);
+
+        assertThat(compression.getModule().getName()).isEqualTo(module);
     }
 
     /** Returns a value uncompressed, compressed, and as another version of the library might compress it. */
