@@ -41,6 +41,10 @@ final class DataGrowth {
         if (after.equals(before)) {
             return next.expiresAtMillis() == previous.expiresAtMillis();
         }
+        if (before.isCompressed() && after.storedBytes().length >= before.storedBytes().length) {
+            // A shorter value can need more disk space.
+            return true;
+        }
         if (after.isPaged() && before.isPaged()) {
             return isLargerRoot(after, before);
         }
