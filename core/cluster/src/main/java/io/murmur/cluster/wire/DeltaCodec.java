@@ -113,7 +113,8 @@ public final class DeltaCodec {
         boolean isInBase = distance > at;
         byte[] source = isInBase ? base : target;
         int from = at - distance + (isInBase ? base.length : 0);
-        if (from < 0 || source[from] != target[at]) {
+        // After a match was extended backwards, an indexed position can lie ahead.
+        if (distance <= 0 || from < 0 || source[from] != target[at]) {
             return 0;
         }
         int length = Math.min(limit, (isInBase ? base.length : at) - from);

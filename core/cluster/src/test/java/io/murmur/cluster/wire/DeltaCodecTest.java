@@ -33,6 +33,19 @@ class DeltaCodecTest {
         in.expectEnd();
     }
 
+    /** The search takes long steps through the noise, and then returns to the start of the run. */
+    @Example
+    void restoresARunThatFollowsNoise() {
+        Random random = new Random(1);
+        for (int length = 0; length < 1_000; length++) {
+            byte[] target = Arrays.copyOf(noise(random, length), length + 300);
+
+            WireReader in = new WireReader(delta(new byte[0], target, 4));
+
+            assertThat(DeltaCodec.read(in, new byte[0], target.length)).isEqualTo(target);
+        }
+    }
+
     @Property(tries = 5_000)
     void damagedDeltaOrWrongBaseIsMalformedOrStaysWithinTheLimit(@ForAll Random random) {
         byte[] base = bytes(random, random.nextInt(300));
