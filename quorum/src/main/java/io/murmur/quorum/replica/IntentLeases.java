@@ -78,6 +78,14 @@ public final class IntentLeases {
         }
     }
 
+    /** Ends a key's lease if a proposal that this replica cannot restore from its delta is the final value. */
+    void onUnreadableProposal(PeerRequest.Accept delta) {
+        Lease lease = leases.get(delta.key());
+        if (lease != null && lease.next.equals(delta.cell().version())) {
+            onProposal(delta);
+        }
+    }
+
     /** Ends the leases of an attempt that has been aborted, or has stored all its intents. */
     void endAll(Attempt attempt) {
         leases.values().removeIf(lease -> lease.attempt.equals(attempt));

@@ -292,7 +292,10 @@ public final class Replica {
 
     /** Sends a reply now, or after the {@link IntentLeases} if they hide the cell on which it depends. */
     private void send(PeerReply answer, boolean isHidden, Consumer<PeerReply> reply) {
-        if (isHidden) {
+        if (isHidden && toleratesDoubt(reply) && !(answer instanceof PeerReply.Promised)) {
+            // A transaction that has sent intents would wait for its own leases.
+            reply.accept(new PeerReply.BallotRejected(answer.id(), answer.epoch(), Version.ZERO));
+        } else if (isHidden) {
             leases.afterCurrent(() -> reply.accept(answer));
         } else {
             reply.accept(answer);
@@ -573,6 +576,7 @@ public final class Replica {
     private void onParentMissing(
             PeerRequest.Accept delta, long epoch, @Nullable Version conflicting, Consumer<PeerReply> reply) {
         if (conflicting != null) {
+            leases.onUnreadableProposal(delta);
             rejectProposal(delta, epoch, conflicting, reply);
             return;
         }

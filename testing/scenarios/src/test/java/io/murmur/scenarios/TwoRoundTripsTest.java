@@ -10,14 +10,17 @@ import static io.murmur.scenarios.TransactionCluster.increment;
 import static io.murmur.scenarios.TransactionStage.DECIDE;
 import static io.murmur.scenarios.TransactionStage.INTENT;
 import static io.murmur.scenarios.TransactionStage.LOCK;
+import static io.murmur.scenarios.TransactionStage.RELEASE;
 import static io.murmur.scenarios.TransactionStage.VALIDATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.scenarios.TransactionCluster.Hold;
@@ -121,6 +124,47 @@ class TwoRoundTripsTest {
 
         assertThat(cluster.change(SECOND, A, new RegisterAction.Clear()).latency())
                 .isLessThan(Duration.ofMillis(100));
+        cluster.finish();
+    }
+
+    /** The final value is a delta, which a replica cannot restore without the intent. */
+    @Test
+    void releaseEndsTheLeaseOfAClearedIntent() {
+        TransactionCluster cluster = cluster(Mutant.NONE);
+        Hold release = cluster.hold(sent -> sent.is(RELEASE) && sent.to().equals(SECOND));
+        cluster.transact(FIRST, BOTH, view -> {
+            view.put(A, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(new byte[500])));
+            return true;
+        });
+        cluster.world.run(MOMENT);
+        cluster.hold(sent -> sent.to().equals(THIRD));
+        Pending<Integer> clear = cluster.change(FIRST, A, new RegisterAction.Clear());
+        cluster.world.run(MOMENT);
+        release.release();
+
+        assertThat(clear.latency()).isBetween(MOMENT, Duration.ofMillis(100));
+    }
+
+    @Test
+    void validationDoesNotWaitForTheLeasesOfItsOwnTransaction() {
+        TransactionCluster cluster = cluster(Mutant.NONE);
+        Key written = TransactionCluster.key("{a} on the same shard");
+        Hold intent = cluster.hold(
+                sent -> sent.is(INTENT) && sent.isFor(written) && !sent.to().equals(SECOND));
+        Pending<List<Integer>> reader =
+                cluster.transact(FIRST, List.of(A, written), view -> increment(view, List.of(A), List.of(written)));
+        cluster.world.run(MOMENT);
+        Hold validation = cluster.hold(sent -> sent.is(VALIDATE));
+        Hold decision = cluster.hold(sent -> sent.is(DECIDE));
+        intent.release();
+        cluster.increment(SECOND, List.of(A));
+        decision.await();
+        cluster.change(SECOND, A, new RegisterAction.Clear());
+        cluster.world.run(MOMENT);
+        validation.release();
+        decision.release();
+
+        assertThat(reader.latency()).isLessThan(Duration.ofMillis(150));
         cluster.finish();
     }
 
