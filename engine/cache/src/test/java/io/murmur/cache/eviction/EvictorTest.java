@@ -290,6 +290,7 @@ class EvictorTest {
                 ShardTestBench.WALL_MILLIS + 60_000,
                 TypedValue.string(new byte[9]));
         other.storage.held.put(key, expiring);
+        other.withoutNearReplica();
         other.adopt(other.ring);
         other.advance(FIRST_CHECK);
         other.respond(SECOND, held.apply(expiring));

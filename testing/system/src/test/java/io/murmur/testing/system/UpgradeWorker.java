@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.murmur.client.Cache;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
-import io.murmur.fixtures.SampleValues;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,6 +12,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
@@ -36,7 +36,10 @@ final class UpgradeWorker {
     private static final Duration SHORT_PAUSE = Duration.ofMillis(30);
     private static final Duration LONG_PAUSE = Duration.ofMillis(400);
     private static final int ROUNDS_PER_REPORT = 10;
-    private static final String PADDING = SampleValues.text(1, 5_000);
+
+    /** Text that stays large when it is compressed. */
+    private static final String PADDING =
+            new String(new Random(1).ints(5_000, 'a', 'z').toArray(), 0, 5_000);
 
     private final String name;
     private final Cache<String, String> cache;
