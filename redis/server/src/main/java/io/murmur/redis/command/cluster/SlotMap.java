@@ -6,6 +6,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.redis.backend.RedisTopology;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -62,16 +63,26 @@ public final class SlotMap {
 
     /**
      * Returns the master of each partition. Only the partitions of a node that is down change their master: Redisson
-     * can drop a live master that loses some slots and gains others.
+     * can drop a live master that loses some slots and gains others. They join an adjacent range if possible, because
+     * Vert.x sends {@code DBSIZE} and {@code KEYS} once for each range.
      */
     private static List<RedisTopology.@Nullable NodeEndpoint> masters(List<Owners> owners) {
         List<RedisTopology.@Nullable NodeEndpoint> masters =
                 SlotMasters.choose(owners.stream().map(Owners::usual).toList());
+        BitSet unchanged = new BitSet();
+        for (int partition = 0; partition < owners.size(); partition++) {
+            RedisTopology.NodeEndpoint usual = masters.get(partition);
+            unchanged.set(
+                    partition, usual != null && owners.get(partition).near().contains(usual));
+        }
         List<List<RedisTopology.NodeEndpoint>> candidates = new ArrayList<>();
         for (int partition = 0; partition < owners.size(); partition++) {
             List<RedisTopology.NodeEndpoint> near = owners.get(partition).near();
-            RedisTopology.NodeEndpoint usual = masters.get(partition);
-            candidates.add(usual != null && near.contains(usual) ? List.of(usual) : near);
+            int before = unchanged.previousSetBit(partition);
+            int after = unchanged.nextSetBit(partition);
+            int closest = before < 0 || (after >= 0 && after - partition < partition - before) ? after : before;
+            RedisTopology.NodeEndpoint preferred = closest < 0 ? null : masters.get(closest);
+            candidates.add(preferred != null && near.contains(preferred) ? List.of(preferred) : near);
         }
         return SlotMasters.choose(candidates);
     }

@@ -42,17 +42,7 @@ public class SlotMapTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "1, 0, 1",
-        "2, 0, 2",
-        "3, 0, 3",
-        "3, 1, 4",
-        "3, 2, 1",
-        "5, 0, 300",
-        "10, 0, 700",
-        "10, 1, 700",
-        "50, 0, 950"
-    })
+    @CsvSource({"1, 0, 1", "2, 0, 2", "3, 0, 3", "3, 2, 1", "5, 0, 300", "10, 0, 700", "10, 1, 700", "50, 0, 950"})
     void balancesSlotsUsingFewRanges(int nodes, int dead, int maxRanges) {
         RedisTopology topology = topology(nodes, dead);
         List<SlotMap.Range> ranges = SlotMap.of(topology, 3);
@@ -102,6 +92,21 @@ public class SlotMapTest {
     void liveMasterKeepsItsSlotsWhileAnotherIsDown(int nodes) {
         assertThat(localSlots(topology(nodes, 0)).stream().allMatch(localSlots(topology(nodes, 1))::get))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n0", "n1", "n2"})
+    void eachSurvivorOfThreeNodesHasOneRange(String dead) {
+        RedisTopology topology = topology(3, 0);
+        topology.endpoints()
+                .replaceAll((id, node) -> new RedisTopology.NodeEndpoint(
+                        node.member(), 6379, !node.member().name().equals(dead), 0));
+
+        assertThat(SlotMap.of(topology, 3))
+                .extracting(range -> range.owners().getFirst().member().name())
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .doesNotContain(dead);
     }
 
     private static BitSet localSlots(RedisTopology topology) {
