@@ -159,6 +159,7 @@ class LibrariesTest {
     }
 
     @Test
+    @Tag("soak")
     void redissonLockStaysHeld() throws Exception {
         RLock mine = redisson().getLock("lock");
         RLock others = redisson().getLock("lock");

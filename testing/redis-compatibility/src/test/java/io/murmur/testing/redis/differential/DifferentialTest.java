@@ -85,6 +85,7 @@ class DifferentialTest {
     }
 
     @Test
+    @Tag("soak")
     void luaFunctionsMatchValkey(@TempDir Path folder) throws IOException {
         String script = Files.readString(Path.of("src/test/resources/library-calls.lua"));
         try (OriginalRedis valkeyServer = start(RedisRelease.VALKEY_9_1, folder);
