@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 
-/** Measures commands on one connection to the first node, one at a time and each for other keys. Not thread-safe. */
+/** Measures commands on one connection to the first node, one at a time and on distinct keys. Not thread-safe. */
 final class ZoneMeter {
     private static final Duration ROUND_TRIP = Duration.ofMillis(40);
     private static final int DELAYED_COMMANDS = 9;
@@ -86,7 +86,7 @@ final class ZoneMeter {
         return hasFirstNode(owners.get(Key.of("default", key).slot() * owners.size() / Slots.COUNT));
     }
 
-    /** Returns whether there are keys of which the first node is no replica. */
+    /** Returns whether there are keys that the first node does not replicate. */
     boolean hasKeysElsewhere() {
         return !Iterables.all(owners, ZoneMeter::hasFirstNode);
     }

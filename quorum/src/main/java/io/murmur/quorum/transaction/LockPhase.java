@@ -214,8 +214,7 @@ final class LockPhase {
                 return;
             }
             if (TypedValue.dependsOnOtherKeys(found) && key.near() != 0) {
-                // Only a lock on a majority shows that an intent is abandoned, and only its promise allows a
-                // replacement.
+                // Only a majority can show that an intent is abandoned, or promise its replacement.
                 key.useMajority();
                 preempted.add(key);
                 return;

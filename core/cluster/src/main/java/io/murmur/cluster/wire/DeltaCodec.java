@@ -20,7 +20,7 @@ public final class DeltaCodec {
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /** The search takes longer steps after each such number of misses, so that it skips unrelated data quickly. */
+    /** Number of misses after which the search step grows by one byte, to skip unrelated data quickly. */
     private static final int MISSES_PER_STEP = 32;
 
     /** Text such as JSON repeats shorter sequences too often for their hash to identify a position. */
