@@ -60,10 +60,10 @@ final class DecisionRecords {
         this.coordinator = coordinator;
     }
 
-    /** Returns an unused record in the partition of one of the keys that a batch of requests has changed. */
+    /** Returns an unused record in the partition of one of the keys of a batch of requests. */
     Lease acquire(List<TransactionCall<?>> calls, Set<Key> changed) {
         Consistency level = calls.getFirst().level();
-        Key neighbour = mostSharedKey(calls, changed);
+        Key neighbour = coordinator.groups().keyWithCommonReplicas(calls, mostSharedKey(calls, changed));
         Ring ring = coordinator.context().environment().ring().current();
         int slot = ring.firstSlot(ring.partitionOf(neighbour.slot()));
         Version id = coordinator.stamp();

@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.common.QuorumCounter;
@@ -13,14 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets small requests for unrelated keys share a {@link Transaction}, and thus its messages and log records. While the
  * shard has transactions in flight, new requests collect in groups. These start when the last of those transactions
- * ends, or after two milliseconds.
+ * ends, or after about one round trip.
  *
- * <p>All keys of a group have the same replicas, so that no request depends on a node that it would not need alone. A
- * transaction splits its group if one request delays the others.
+ * <p>Each request of a group has a key on the same replicas, which store the decision record. No outcome therefore
+ * depends on a node that the request would not need alone. Before the decision, a transaction splits its group if one
+ * request delays the others.
  */
 final class GroupCommit {
 
-    private static final Duration MAX_DELAY = Duration.ofMillis(2);
+    private static final long MIN_DELAY_NANOS = Duration.ofMillis(2).toNanos();
+    private static final long MAX_DELAY_NANOS = Duration.ofMillis(10).toNanos();
 
     /** Requests with more keys gain little from a group. */
     private static final int MAX_KEYS = 64;
@@ -30,11 +33,13 @@ final class GroupCommit {
 
     private final TransactionCoordinator coordinator;
 
-    /** The transactions that have not started, by the replicas of their keys. */
+    /** The transactions that have not started, by the replicas that all their requests need. */
     private final Map<Set<NodeId>, Transaction> groups = new LinkedHashMap<>();
 
     /** The number of transactions that have not ended, including the groups. */
     private int transactions;
+
+    private @Nullable Timer timer;
 
     GroupCommit(TransactionCoordinator coordinator) {
         this.coordinator = coordinator;
@@ -42,10 +47,14 @@ final class GroupCommit {
 
     /** Adds a request to a group, or returns false if it should start now. */
     boolean tryAdd(TransactionCall<?> call) {
-        Set<NodeId> replicas = transactions == 0 || call.isInteractive() ? null : commonReplicas(call.keys());
-        if (replicas == null) {
+        if (transactions == 0
+                || call.isInteractive()
+                || call.keys().isEmpty()
+                || call.keys().size() > MAX_KEYS) {
             return false;
         }
+        Key groupKey = chooseKey(call);
+        Set<NodeId> replicas = replicasOf(groupKey);
         Transaction group = groups.get(replicas);
         if (group != null && group.calls().size() >= MAX_REQUESTS) {
             groups.remove(replicas);
@@ -53,34 +62,53 @@ final class GroupCommit {
             group = null;
         }
         if (group != null) {
-            call.setGrouped(group.batch().tryAdd(call));
+            call.setGroupKey(group.batch().tryAdd(call) ? groupKey : null);
             coordinator.context().counters().add(QuorumCounter.TRANSACTIONS_GROUPED, call.isGrouped() ? 1 : 0);
             return call.isGrouped();
         }
         if (groups.isEmpty()) {
-            coordinator.context().timers().after(MAX_DELAY, this::startGroups);
+            long roundTripNanos = coordinator.context().times().smoothedRoundTripNanos();
+            Duration delay = Duration.ofNanos(Math.clamp(roundTripNanos, MIN_DELAY_NANOS, MAX_DELAY_NANOS));
+            timer = coordinator.context().timers().after(delay, this::startGroups);
         }
         groups.put(replicas, new Transaction(coordinator, List.of(call), true));
         return true;
     }
 
-    /** Returns the replicas of a few keys if all have the same, and otherwise null. */
-    private @Nullable Set<NodeId> commonReplicas(Set<Key> keys) {
-        if (keys.isEmpty() || keys.size() > MAX_KEYS) {
-            return null;
-        }
-        Set<NodeId> replicas =
-                Set.copyOf(coordinator.plan(keys.iterator().next()).owners());
-        for (Key key : keys) {
-            List<NodeId> owners = coordinator.plan(key).owners();
-            if (owners.size() != replicas.size() || !replicas.containsAll(owners)) {
-                return null;
+    /** Returns a key with the replicas of the oldest possible group, or else preferably one that this node stores. */
+    private Key chooseKey(TransactionCall<?> call) {
+        for (Set<NodeId> replicas : groups.keySet()) {
+            for (Key key : call.keys()) {
+                if (replicas.containsAll(coordinator.plan(key).owners())) {
+                    return key;
+                }
             }
         }
-        return replicas;
+        return call.keys().stream()
+                .filter(key -> coordinator.plan(key).self() >= 0)
+                .findFirst()
+                .orElse(call.keys().iterator().next());
+    }
+
+    /** Returns {@code preferred}, or a key with the group's replicas if the requests are a group with other ones. */
+    Key keyWithCommonReplicas(List<TransactionCall<?>> calls, Key preferred) {
+        for (TransactionCall<?> call : calls) {
+            Key groupKey = call.groupKey();
+            if (groupKey != null) {
+                return replicasOf(groupKey).equals(replicasOf(preferred)) ? preferred : groupKey;
+            }
+        }
+        return preferred;
+    }
+
+    private Set<NodeId> replicasOf(Key key) {
+        return Set.copyOf(coordinator.plan(key).owners());
     }
 
     private void startGroups() {
+        if (timer != null) {
+            timer.cancel();
+        }
         List<Transaction> ready = List.copyOf(groups.values());
         groups.clear();
         ready.forEach(Transaction::start);

@@ -355,6 +355,9 @@ final class Transaction implements PeerCalls.ReplyHandler {
                 abort(Duration.ZERO);
             } else if (isOptimistic() && round != null && locks.hasWaited(maxSharedDelay())) {
                 restartWithoutNearReplicas(round.keysInFlight());
+            } else if (silent != null && batch.isGroup()) {
+                // Removing the users of one silent key at a time would repeat the delay for each such key.
+                split(call -> true, true);
             } else if (silent != null && (isBlocking || calls().size() > 1 || sender != null)) {
                 awaitPartition(silent.key(), silent.key());
             } else if (phase instanceof ExecutionPhase
@@ -455,7 +458,7 @@ final class Transaction implements PeerCalls.ReplyHandler {
             List<TransactionCall<?>> separate = batch.remove(isSeparate);
             abort(Duration.ZERO);
             for (TransactionCall<?> call : separate) {
-                call.setGrouped(false);
+                call.setGroupKey(null);
                 coordinator.resubmit(List.of(call), Duration.ZERO, mayShare);
             }
         }

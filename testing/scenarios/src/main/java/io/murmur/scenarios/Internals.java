@@ -22,7 +22,7 @@ final class Internals {
     static final PrivateField BATCH = field("quorum.transaction.Transaction", "batch");
     static final PrivateField ROUND = field("quorum.transaction.Transaction", "round");
     static final PrivateField CALLS = field("quorum.transaction.TransactionBatch", "calls");
-    static final PrivateField IS_GROUPED = field("quorum.transaction.TransactionCall", "isGrouped");
+    static final PrivateField GROUP_KEY = field("quorum.transaction.TransactionCall", "groupKey");
     static final PrivateField IN_FLIGHT = field("quorum.transaction.Round", "inFlight");
     static final PrivateField BYTES_IN_FLIGHT = field("quorum.transaction.Round", "bytesInFlight");
     static final PrivateField ROUND_TICKS = field("quorum.transaction.Round", "ticks");

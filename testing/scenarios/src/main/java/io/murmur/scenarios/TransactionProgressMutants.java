@@ -104,11 +104,11 @@ final class TransactionProgressMutants {
     static final Mutant SPLIT_GROUP_ON_SLOW_NETWORK =
             new Mutant("GroupCommitTest#slowRoundTripsDoNotSplitAGroup", mistaking(Contention.NONE, Contention.QUEUED));
 
-    /** Requests for unrelated keys stay in their group, however long one of them takes. */
+    /** Requests for unrelated keys stay in their group, which treats them like requests for a common key. */
     static final Mutant NEVER_SPLIT_GROUP =
             new Mutant("GroupCommitTest#slowRequestDelaysItsGroupOnlyBriefly", onTransactions(transaction -> {
                 for (Object call : (Collection<?>) Internals.CALLS.get(Internals.BATCH.get(transaction))) {
-                    Internals.IS_GROUPED.set(call, false);
+                    Internals.GROUP_KEY.set(call, null);
                 }
             }));
 

@@ -111,6 +111,51 @@ class GroupCommitTest {
         cluster.finish();
     }
 
+    /** Returns keys that have no majority without these nodes. */
+    private static List<Key> keysOfOtherNodes(TransactionCluster cluster, List<NodeId> nodes) {
+        return keys(400).stream()
+                .filter(key -> cluster.replicasOf(key).containsAll(nodes))
+                .limit(5)
+                .toList();
+    }
+
+    /** Returns two nodes that share a partition, and that neither the coordinator nor {@link #KEYS} need. */
+    private static List<NodeId> dispensableNodes(TransactionCluster cluster) {
+        List<NodeId> needed = cluster.replicasOf(KEYS.getFirst());
+        return keys(400).stream()
+                .map(key -> cluster.replicasOf(key).stream()
+                        .filter(node -> !node.equals(FIRST) && !needed.contains(node))
+                        .toList())
+                .filter(nodes -> nodes.size() == 2)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, INTENT", "NONE, DECIDE", "NEVER_SPLIT_GROUP, INTENT", "NEVER_SPLIT_GROUP, DECIDE"})
+    void requestSurvivesLossOfPartitionThatOthersOfItsGroupNeed(Mutant mutant, TransactionStage stage) {
+        TransactionCluster cluster = new TransactionCluster(mutant, 6, 1);
+        List<NodeId> silent = dispensableNodes(cluster);
+        List<Key> distant = keysOfOtherNodes(cluster, silent);
+        boolean[] isSilent = {false};
+        cluster.hold(sent -> silent.contains(sent.to()) && (isSilent[0] |= sent.is(stage)));
+
+        cluster.increment(FIRST, OTHER);
+        Pending<List<Integer>> independent = cluster.increment(FIRST, List.of(KEYS.getLast()));
+        for (int index = 0; index < distant.size(); index++) {
+            // The key that two requests share would normally determine the partition of the decision record.
+            cluster.increment(FIRST, List.of(KEYS.get(index), distant.get(Math.max(1, index))));
+        }
+        cluster.world.run(Duration.ofMillis(600));
+
+        assertThat(cluster.total(QuorumCounter.TRANSACTIONS_GROUPED)).isEqualTo(4);
+        assertThat(independent.hasEnded()).isEqualTo(mutant == Mutant.NONE);
+        if (mutant == Mutant.NONE) {
+            assertThat(independent.result()).containsExactly(0);
+        }
+        cluster.finish();
+    }
+
     @Test
     void requestsWithDifferentReplicasAreNotGrouped() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);
