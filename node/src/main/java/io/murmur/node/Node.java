@@ -7,6 +7,7 @@ import io.murmur.engine.Engine;
 import io.murmur.engine.EngineEnvironment;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.EngineTestHooks;
+import io.murmur.engine.HotKeyRecorder;
 import io.murmur.engine.Receiver;
 import io.murmur.inspect.ClusterInspector;
 import io.murmur.inspect.DamageQuery;

@@ -14,7 +14,6 @@
  *
  * <p>The other classes here serve only {@code Node}. {@link io.murmur.node.EngineConfiguration} and
  * {@link io.murmur.node.NettyLoop} provide the engine's settings and event loops.
- * {@link io.murmur.node.HotKeyRecorder} counts the keys of client requests.
  * {@link io.murmur.node.RequestDispatcher} dispatches incoming messages, and {@link io.murmur.node.Drain} and
  * {@link io.murmur.node.Teardown} implement shutdown.
  */

@@ -1,6 +1,6 @@
 package io.murmur.cli.backup;
 
-import io.murmur.node.snapshot.Snapshots;
+import io.murmur.storage.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

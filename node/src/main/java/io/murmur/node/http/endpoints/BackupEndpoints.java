@@ -10,7 +10,7 @@ import io.murmur.node.http.HttpStatusException;
 import io.murmur.node.http.Response;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.api.SnapshotFiles;
-import io.murmur.node.snapshot.Snapshots;
+import io.murmur.storage.snapshot.Snapshots;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,6 +3,8 @@
  *
  * <ul>
  *   <li>{@link io.murmur.redis.pubsub.Channels} implements publish/subscribe.
+ *   <li>{@link io.murmur.redis.pubsub.PubSubSender} and {@link io.murmur.redis.pubsub.PubSubReceiver} carry the
+ *       published messages between nodes, and {@link io.murmur.redis.pubsub.PubSubPeers} detects a possible loss.
  *   <li>{@link io.murmur.redis.pubsub.KeyspaceNotifier} publishes a keyspace notification for each
  *       {@link io.murmur.redis.pubsub.KeyChange}. {@link io.murmur.redis.pubsub.NonRedisWrites} derives these from the
  *       writes of clients that do not use RESP, and {@link io.murmur.redis.pubsub.NodeKeyEvents} publishes them.

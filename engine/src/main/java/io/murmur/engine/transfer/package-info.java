@@ -3,6 +3,6 @@
  * {@link io.murmur.protocol.ClientRequest.Transfer} defines the protocol.
  */
 @NullMarked
-package io.murmur.node.transfer;
+package io.murmur.engine.transfer;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import io.murmur.cluster.Liveness;
 import io.murmur.cluster.Network;
@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * wait. The queue is dropped if it overflows or the peer does not respond, so that one node cannot block all
  * publishers. Nothing is retransmitted: the peer's {@link PubSubReceiver} detects the gap.
  */
-final class PubSubSender {
+public final class PubSubSender {
 
     /**
      * The interval for {@link #tick} and {@link PubSubReceiver#tick}. Timeouts count ticks, so a pause of this process
      * does not expire them.
      */
-    static final int TICK_MILLIS = 100;
+    public static final int TICK_MILLIS = 100;
 
     static final int TIMEOUT_TICKS = 50;
 
@@ -70,7 +70,7 @@ final class PubSubSender {
      * @param maxQueuedBytes the limit of each peer's queue; the queues share their publications, so this is also the
      *     total
      */
-    PubSubSender(
+    public PubSubSender(
             Supplier<Set<NodeId>> peers,
             Network network,
             Executor afterDelivery,
@@ -84,7 +84,7 @@ final class PubSubSender {
     }
 
     /** Sends or queues a publication without blocking. Has no effect after {@link #close}. */
-    synchronized void publish(Publication publication) {
+    public synchronized void publish(Publication publication) {
         if (closed != null) {
             return;
         }
@@ -96,18 +96,18 @@ final class PubSubSender {
     }
 
     /** Opens the streams before the first publication, so that {@link PubSubPeers} on each peer notices a failure. */
-    synchronized void openStreams() {
+    public synchronized void openStreams() {
         if (closed == null) {
             peers.get().forEach(peer -> streams.computeIfAbsent(peer, Stream::new));
         }
     }
 
     /** Returns a future that completes when publishers may continue. Its callbacks must not block. */
-    synchronized CompletableFuture<?> capacity() {
+    public synchronized CompletableFuture<?> capacity() {
         return capacity;
     }
 
-    synchronized void acknowledged(NodeId from, PubSubMessage.Ack ack) {
+    public synchronized void acknowledged(NodeId from, PubSubMessage.Ack ack) {
         Stream stream = streams.get(from);
         if (stream == null || stream.id != ack.id()) {
             return;
@@ -121,7 +121,7 @@ final class PubSubSender {
     }
 
     /** Sends heartbeats, and stops waiting for peers that do not respond. */
-    synchronized void tick(Liveness liveness) {
+    public synchronized void tick(Liveness liveness) {
         if (!streams.isEmpty()) {
             streams.keySet().retainAll(peers.get());
             streams.forEach((peer, stream) -> stream.tick(liveness.isAlive(peer)));
@@ -133,7 +133,7 @@ final class PubSubSender {
      * Notifies peers that no more messages will follow, so that they do not assume message loss and disconnect their
      * subscribers. The future completes when all responsive peers have acknowledged their messages.
      */
-    synchronized CompletableFuture<?> close() {
+    public synchronized CompletableFuture<?> close() {
         CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
         closed = done;
         streams.values().forEach(Stream::sendHeartbeat);

@@ -1,4 +1,4 @@
-package io.murmur.node.snapshot;
+package io.murmur.storage.snapshot;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;

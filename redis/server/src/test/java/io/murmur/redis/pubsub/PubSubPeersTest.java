@@ -1,6 +1,6 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
-import static io.murmur.node.redis.PubSubSender.TIMEOUT_TICKS;
+import static io.murmur.redis.pubsub.PubSubSender.TIMEOUT_TICKS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.model.NodeId;

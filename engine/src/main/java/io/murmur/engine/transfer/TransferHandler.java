@@ -1,4 +1,4 @@
-package io.murmur.node.transfer;
+package io.murmur.engine.transfer;
 
 import com.google.common.base.Preconditions;
 import io.murmur.cluster.atomic.CasOutcome;

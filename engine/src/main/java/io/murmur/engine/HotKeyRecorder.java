@@ -1,8 +1,7 @@
-package io.murmur.node;
+package io.murmur.engine;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.sketch.HotKeySketch;
-import io.murmur.engine.Receiver;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the keys of one Java client connection's requests, and the conflicts that their replies report. Only the node
  * that receives a request from its client counts it. Call {@link #call} only on the sketch's event loop.
  */
-record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) implements Receiver {
+public record HotKeyRecorder(Receiver delegate, HotKeySketch sketch, Clock clock) implements Receiver {
 
     @Override
     public void receive(NodeId from, Message message) {

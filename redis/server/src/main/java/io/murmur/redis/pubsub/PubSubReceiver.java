@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import io.murmur.cluster.Network;
 import io.murmur.cluster.message.PubSubMessage;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * stream with byte offsets. A loss is reported at a gap in the offsets, before any later message is delivered, and when
  * a stream times out before its sender has closed it. Thread-safe.
  */
-final class PubSubReceiver {
+public final class PubSubReceiver {
 
     private final Network network;
     private final Executor afterDelivery;
@@ -42,7 +42,7 @@ final class PubSubReceiver {
      * @param afterDelivery runs a task after the event loops have passed all earlier publications to local subscribers
      * @param onLoss receives the node whose publications may have been lost
      */
-    PubSubReceiver(
+    public PubSubReceiver(
             Network network, Executor afterDelivery, Consumer<Publication> onPublication, Consumer<NodeId> onLoss) {
         this.network = network;
         this.afterDelivery = afterDelivery;
@@ -50,7 +50,7 @@ final class PubSubReceiver {
         this.onLoss = onLoss;
     }
 
-    synchronized void receive(NodeId from, PubSubMessage.Data data) {
+    public synchronized void receive(NodeId from, PubSubMessage.Data data) {
         Stream stream = advance(from, data.id(), data.offset(), data.acknowledged());
         // Skip a duplicate or late message. A late one has already been reported as lost.
         if (stream.offset == data.offset()) {
@@ -59,7 +59,7 @@ final class PubSubReceiver {
         }
     }
 
-    synchronized void receive(NodeId from, PubSubMessage.Heartbeat heartbeat) {
+    public synchronized void receive(NodeId from, PubSubMessage.Heartbeat heartbeat) {
         advance(from, heartbeat.id(), heartbeat.offset(), heartbeat.acknowledged()).isEnded |= heartbeat.isLast();
         afterDelivery.execute(() ->
                 network.send(from, new PubSubMessage.Ack(heartbeat.id(), heartbeat.offset(), heartbeat.isLast())));
@@ -79,7 +79,7 @@ final class PubSubReceiver {
      * Removes the streams that have received nothing for {@link PubSubSender#TIMEOUT_TICKS} ticks, and reports a loss
      * for each one that had carried messages and that its sender had not closed.
      */
-    synchronized void tick() {
+    public synchronized void tick() {
         for (Iterator<Stream> all = streams.values().iterator(); all.hasNext(); ) {
             Stream stream = all.next();
             if (++stream.silentTicks >= PubSubSender.TIMEOUT_TICKS) {

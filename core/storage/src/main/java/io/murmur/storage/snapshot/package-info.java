@@ -1,5 +1,5 @@
 /** Creates the snapshots of a node's SSTables, which {@code murmur backup} downloads. */
 @NullMarked
-package io.murmur.node.snapshot;
+package io.murmur.storage.snapshot;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import io.murmur.model.NodeId;
 import java.util.HashMap;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * without an orderly stop, and again when it starts a new stream or is removed, because it may have published in
  * between. Thread-safe.
  */
-final class PubSubPeers {
+public final class PubSubPeers {
 
     /** How long new subscriptions wait for the first heartbeat of a peer. */
     static final int FIRST_HEARTBEAT_TICKS = 30;
@@ -27,12 +27,12 @@ final class PubSubPeers {
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private volatile boolean isCutOff;
 
-    PubSubPeers(Runnable onPossibleLoss) {
+    public PubSubPeers(Runnable onPossibleLoss) {
         this.onPossibleLoss = onPossibleLoss;
     }
 
     /** Records a message of a peer's stream. Call it before the message is delivered. */
-    synchronized void received(NodeId from, long stream, boolean isLast) {
+    public synchronized void received(NodeId from, long stream, boolean isLast) {
         Peer peer = peers.computeIfAbsent(from, unknown -> new Peer());
         peer.silentTicks = 0;
         if (peer.stream == null || peer.stream != stream) {
@@ -44,7 +44,7 @@ final class PubSubPeers {
     }
 
     /** Advances the time by {@link PubSubSender#TICK_MILLIS}, given the other nodes of the current ring. */
-    synchronized void tick(Set<NodeId> members) {
+    public synchronized void tick(Set<NodeId> members) {
         members.forEach(node -> peers.computeIfAbsent(node, unknown -> new Peer()));
         boolean hasFailure = false;
         for (Peer peer : peers.values()) {
@@ -63,14 +63,14 @@ final class PubSubPeers {
     }
 
     /** Returns whether one of the nodes may not know yet that it must send its messages to this node. */
-    synchronized boolean isAwaitingAny(Set<NodeId> members) {
+    public synchronized boolean isAwaitingAny(Set<NodeId> members) {
         return members.stream()
                 .map(peers::get)
                 .anyMatch(peer -> peer == null || (peer.stream == null && peer.silentTicks < FIRST_HEARTBEAT_TICKS));
     }
 
     /** Returns whether more than half of all nodes are silent. */
-    boolean isCutOff() {
+    public boolean isCutOff() {
         return isCutOff;
     }
 }

@@ -1,4 +1,4 @@
-package io.murmur.node.redis;
+package io.murmur.redis.pubsub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
