@@ -24,7 +24,7 @@
 {{- range $sets.items }}
   {{- $zone := dig "metadata" "labels" "murmur.io/zone" "" . }}
   {{- if and (eq .metadata.name (printf "%s-%s" $name $zone)) (not (hasKey $.Values.zones $zone)) }}
-    {{- fail (printf "zone %s still has nodes; decommission them with 'murmur leave' and delete the StatefulSet %s first" $zone .metadata.name) }}
+    {{- fail (printf "zone %s still has nodes; decommission them with 'murmur ring leave' and delete the StatefulSet %s first" $zone .metadata.name) }}
   {{- end }}
 {{- end }}
 

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "changes",
         description = {
-            "Print a cache's changes as JSON lines until Ctrl-C: the latest state of each written,"
-                    + " deleted or expired entry.",
+            "Print a cache's changes as JSON lines until Ctrl-C.",
+            "Each line has the latest state of a written, deleted or expired entry.",
             "",
             "With --group, the first run starts with a snapshot of all entries, and later runs resume"
                     + " from the committed position. Delivery is at least once, even if nodes fail."

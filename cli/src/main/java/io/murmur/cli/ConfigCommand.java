@@ -6,9 +6,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 
 /** Implements {@code murmur config}: lists all settings. */
-@Command(
-        name = "config",
-        description = "List all settings with their YAML key, environment variable, default and description.")
+@Command(name = "config", description = "List all settings with their defaults and environment variables.")
 final class ConfigCommand extends Subcommand {
 
     @Override

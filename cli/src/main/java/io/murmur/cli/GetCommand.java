@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** Implements {@code murmur get}: prints the value of a key. */
 @Command(
         name = "get",
-        description = "Print the value of a key. Exits with 1 if the key does not exist.",
+        description = "Print the value of a key. Exits with 1 if it does not exist.",
         footer = {"", "Example: ./murmur get greeting --level QUORUM"})
 final class GetCommand extends Subcommand {
 

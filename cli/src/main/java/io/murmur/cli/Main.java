@@ -1,36 +1,31 @@
 package io.murmur.cli;
 
-import io.murmur.cli.admin.AbortCommand;
 import io.murmur.cli.admin.AcceptLossCommand;
 import io.murmur.cli.admin.BackupCommand;
 import io.murmur.cli.admin.CacheCommand;
 import io.murmur.cli.admin.ExportCommand;
 import io.murmur.cli.admin.ImportCommand;
-import io.murmur.cli.admin.LeaveCommand;
 import io.murmur.cli.admin.MigrateCommand;
-import io.murmur.cli.admin.MoveCommand;
-import io.murmur.cli.admin.RecoverCommand;
-import io.murmur.cli.admin.RemoveCommand;
 import io.murmur.cli.admin.RepairCommand;
-import io.murmur.cli.admin.ReplaceCommand;
-import io.murmur.cli.admin.ReplicasCommand;
 import io.murmur.cli.admin.RingCommand;
 import io.murmur.cli.admin.RolloutCommand;
 import io.murmur.cli.admin.StatusCommand;
 import io.murmur.cli.admin.TopCommand;
 import io.murmur.cli.admin.UpgradeCommand;
-import io.murmur.cli.admin.WatchCommand;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.DemoCommand;
+import io.murmur.cli.demo.DevCommand;
 import io.murmur.cli.shell.ShellCommand;
 import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Entry point of the {@code murmur} command line.
@@ -41,11 +36,13 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "murmur",
         description = "A leaderless, quorum-replicated, durable cache.",
+        customSynopsis = "murmur [-hV] COMMAND",
+        commandListHeading = "",
         footer = {
             "",
             "Also available in a source checkout:",
-            "  simulate  Simulate clusters under faults, one run per random seed.",
-            "  bench     Benchmark three local nodes, optionally against Redis.",
+            "  simulate     Simulate clusters under faults, one run per random seed.",
+            "  bench        Benchmark three local nodes, optionally against Redis.",
             "",
             "Try ./murmur demo first. Run ./murmur COMMAND --help for details."
         })
@@ -57,37 +54,35 @@ public final class Main extends Subcommand {
      */
     private static final String DNS_TTL_SECONDS = "1";
 
-    private static final List<Class<?>> SUBCOMMANDS = List.of(
-            NodeCommand.class,
-            GetCommand.class,
-            PutCommand.class,
-            DeleteCommand.class,
-            ChangesCommand.class,
-            ShellCommand.class,
-            StatusCommand.class,
-            TopCommand.class,
-            RingCommand.class,
-            CacheCommand.class,
-            WatchCommand.class,
-            RepairCommand.class,
-            BackupCommand.class,
-            MigrateCommand.class,
-            ImportCommand.class,
-            ExportCommand.class,
-            LeaveCommand.class,
-            RemoveCommand.class,
-            ReplaceCommand.class,
-            RecoverCommand.class,
-            AcceptLossCommand.class,
-            MoveCommand.class,
-            ReplicasCommand.class,
-            AbortCommand.class,
-            UpgradeCommand.class,
-            ConfigCommand.class,
-            UserCommand.class,
-            RolloutCommand.class,
-            DemoCommand.class,
-            CommandLine.HelpCommand.class);
+    private static final List<Section> SECTIONS = List.of(
+            new Section(
+                    "Run nodes", List.of(DemoCommand.class, DevCommand.class, NodeCommand.class, ConfigCommand.class)),
+            new Section(
+                    "Read and write",
+                    List.of(
+                            GetCommand.class,
+                            PutCommand.class,
+                            DeleteCommand.class,
+                            ShellCommand.class,
+                            ChangesCommand.class)),
+            new Section(
+                    "Operate a cluster",
+                    List.of(
+                            StatusCommand.class,
+                            TopCommand.class,
+                            CacheCommand.class,
+                            RingCommand.class,
+                            RepairCommand.class,
+                            AcceptLossCommand.class,
+                            UpgradeCommand.class,
+                            RolloutCommand.class)),
+            new Section("Secure a cluster", List.of(UserCommand.class)),
+            new Section(
+                    "Back up and move data",
+                    List.of(BackupCommand.class, MigrateCommand.class, ImportCommand.class, ExportCommand.class)));
+
+    /** The commands under one heading of the help. */
+    private record Section(String heading, List<Class<?>> commands) {}
 
     public static void main(String[] arguments) {
         shortenDnsCacheTtl();
@@ -132,21 +127,28 @@ public final class Main extends Subcommand {
         return commandLine(arguments).setOut(out).setErr(err).execute(arguments);
     }
 
-    /**
-     * Creates the command line. If the arguments start with a subcommand, the other subcommands are omitted, because
-     * inspecting their options delays the start.
-     */
+    /** Creates the command line with all subcommands. */
+    public static CommandLine commandLine() {
+        return commandLine("help");
+    }
+
+    /** Creates the command line with only the subcommands that the arguments need, because each delays the start. */
     public static CommandLine commandLine(String... arguments) {
         CommandLine commandLine = new CommandLine(new Main());
-        List<Class<?>> named = SUBCOMMANDS.stream()
-                .filter(type -> type != CommandLine.HelpCommand.class)
-                .filter(type -> arguments.length > 0
-                        && type.getAnnotation(Command.class).name().equals(arguments[0]))
-                .toList();
-        (named.isEmpty() ? SUBCOMMANDS : named).forEach(commandLine::addSubcommand);
-        IParameterExceptionHandler standard = commandLine.getParameterExceptionHandler();
-        commandLine.setParameterExceptionHandler(
-                (failure, words) -> standard.handleParseException(withoutPasswords(failure), words));
+        commandLine.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> commandList());
+        if (arguments.length > 0 && !arguments[0].startsWith("-")) {
+            List<Class<?>> all = SECTIONS.stream()
+                    .flatMap(section -> section.commands().stream())
+                    .toList();
+            all.stream()
+                    .filter(type -> type.getAnnotation(Command.class).name().equals(arguments[0]))
+                    .findFirst()
+                    .ifPresentOrElse(commandLine::addSubcommand, () -> {
+                        all.forEach(commandLine::addSubcommand);
+                        commandLine.addSubcommand(CommandLine.HelpCommand.class);
+                    });
+        }
+        commandLine.setParameterExceptionHandler(Main::reportUsageError);
         return commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
             PrintWriter err = command.getErr();
             err.println(
@@ -156,11 +158,57 @@ public final class Main extends Subcommand {
         });
     }
 
-    /** Hides the login in a URL, because picocli repeats the arguments that it rejects. */
-    private static ParameterException withoutPasswords(ParameterException failure) {
-        String message = String.valueOf(failure.getMessage());
-        String masked = message.replaceAll("://[^/@ ]*:.*@", "://...@");
-        return masked.equals(message) ? failure : new ParameterException(failure.getCommandLine(), masked);
+    /** Formats the sections of the help from the annotations, without inspecting any command's options. */
+    private static String commandList() {
+        StringBuilder list = new StringBuilder();
+        for (Section section : SECTIONS) {
+            list.append("%n%s:%n".formatted(section.heading()));
+            for (Class<?> type : section.commands()) {
+                Command command = type.getAnnotation(Command.class);
+                list.append("  %-12s %s%n".formatted(command.name(), command.description()[0]));
+            }
+        }
+        return list.toString();
+    }
+
+    private static int reportUsageError(ParameterException failure, String[] arguments) {
+        PrintWriter err = failure.getCommandLine().getErr();
+        String command = failure.getCommandLine().getCommandSpec().qualifiedName();
+        List<String> words = List.of(arguments);
+        boolean namesSubcommand =
+                words.stream().anyMatch(failure.getCommandLine().getSubcommands()::containsKey);
+        String renamed = namesSubcommand ? null : newName(command, words);
+        if (renamed != null) {
+            err.println("This command is now '" + command + " " + renamed + "'.");
+        } else {
+            // Hides the login in a URL, because picocli repeats the arguments that it rejects.
+            err.println(String.valueOf(failure.getMessage()).replaceAll("://[^/@ ]*:.*@", "://...@"));
+            UnmatchedArgumentException.printSuggestions(failure, err);
+            err.println("Run '" + command + " --help' for the usage.");
+        }
+        err.flush();
+        return 2;
+    }
+
+    /** Returns the subcommand that replaces a spelling of release 0.2.0, or null if the arguments are not one. */
+    private static @Nullable String newName(String command, List<String> words) {
+        return switch (command) {
+            case "murmur" ->
+                words.getFirst().matches("watch|leave|remove|replace|move|replicas|abort|recover")
+                        ? "ring " + words.getFirst()
+                        : null;
+            case "murmur ring" -> words.size() > 1 && words.get(1).startsWith("--") ? "show" : null;
+            case "murmur migrate" -> {
+                if (words.contains("--verify")) {
+                    yield "verify";
+                } else if (words.contains("--cut-over")) {
+                    yield words.contains("--reverse") ? "roll-back" : "cut-over";
+                }
+                String step = words.contains("--check") ? "check" : words.contains("--reverse") ? "reverse" : "start";
+                yield words.size() > 1 && words.get(1).matches("--.*|.*://.*") ? step + " URL" : null;
+            }
+            default -> null;
+        };
     }
 
     @Override

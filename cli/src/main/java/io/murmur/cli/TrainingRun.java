@@ -205,9 +205,9 @@ public final class TrainingRun implements AutoCloseable {
         }
     }
 
-    /** Runs {@code murmur leave}, so that the command-line classes are archived too. */
+    /** Runs {@code murmur ring leave}, so that the command-line classes are archived too. */
     private void leave(String name) throws IOException {
-        runCommand("leave", name);
+        runCommand("ring", "leave", name);
         stop(name);
     }
 
@@ -236,15 +236,11 @@ public final class TrainingRun implements AutoCloseable {
         runCommand("import", dump.toString());
     }
 
-    private void runCommand(String command, String argument) {
-        int exitCode = Main.commandLine()
-                .execute(
-                        command,
-                        argument,
-                        "--http",
-                        "127.0.0.1:" + node("a").httpPort(),
-                        "--token-file",
-                        folder.resolve("a").resolve(HttpToken.FILE).toString());
+    private void runCommand(String... words) {
+        List<String> command = new ArrayList<>(List.of(words));
+        command.add("--http=127.0.0.1:" + node("a").httpPort());
+        command.add("--token-file=" + folder.resolve("a").resolve(HttpToken.FILE));
+        int exitCode = Main.commandLine().execute(command.toArray(String[]::new));
         if (exitCode != 0) {
             throw new IllegalStateException(command + ": exit code " + exitCode);
         }

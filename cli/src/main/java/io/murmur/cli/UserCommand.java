@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** Implements {@code murmur user}: prints an entry for the users file. */
 @Command(
         name = "user",
-        description = "Print an entry for the users file, with the hash of a password or of a new token.",
+        description = "Print an entry for the users file.",
         footer = {
             "",
             "On a terminal, prompts twice for the password without echo. If input or output",

@@ -8,7 +8,9 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
@@ -23,6 +25,41 @@ class HelpTest {
         return Stream.concat(
                 Stream.of(command.getCommandSpec().qualifiedName()),
                 command.getSubcommands().values().stream().flatMap(HelpTest::names));
+    }
+
+    @Test
+    void listsAllCommandsWithoutInspectingThem() {
+        CommandLine root = Main.commandLine("--help");
+        String help = root.getUsageMessage();
+
+        assertThat(root.getSubcommands()).isEmpty();
+        assertThat(Main.commandLine("node").getSubcommands()).containsOnlyKeys("node");
+        assertThat(Main.commandLine().getSubcommands().keySet())
+                .allMatch(name -> name.equals("help") || help.contains("\n  " + name + " "));
+        assertThat(help.lines()).allMatch(line -> line.length() <= 80);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "leave d, ring leave",
+        "replicas 3 --cache a, ring replicas",
+        "ring --partitions, ring show",
+        "migrate redis://old, migrate start URL",
+        "migrate redis://old --check, migrate check URL",
+        "migrate --reverse redis://old, migrate reverse URL",
+        "migrate --verify --repair, migrate verify",
+        "migrate --cut-over, migrate cut-over",
+        "migrate --cut-over --reverse, migrate roll-back",
+        "ring laeve d, ring --help",
+        "migrate chek redis://old, migrate --help",
+        "ring --http a:1 abort, ring --help"
+    })
+    void rejectedSpellingNamesTheCommandToRun(String typed, String expected) {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+
+        assertThat(Main.run(writer, writer, typed.split(" "))).isEqualTo(2);
+        assertThat(output.toString()).contains("'murmur " + expected + "'");
     }
 
     @ParameterizedTest

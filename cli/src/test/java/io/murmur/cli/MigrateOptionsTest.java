@@ -10,10 +10,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MigrateOptionsTest {
     @ParameterizedTest
     @CsvSource({
-        "--skip-keys a b redis://user:hunter2@old, redis://...@old",
-        "--cut-over --cache sessions, pass only its --state",
-        "--verify --http other:8101, pass only its --state",
-        "redis://old --no-pause, --no-pause needs --cut-over"
+        "start --skip-keys a b redis://user:hunter2@old, redis://...@old",
+        "redis://user:hunter2@old, murmur migrate start URL",
+        "cut-over --max-pause 0, --max-pause must be",
+        "verify --http other:8101, Unknown option",
+        "roll-back --no-pause, Unknown option"
     })
     void rejectsOptionsWithoutShowingThePassword(String options, String expected) {
         StringWriter err = new StringWriter();

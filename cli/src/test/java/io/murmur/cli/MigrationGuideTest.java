@@ -148,7 +148,7 @@ class MigrationGuideTest {
 
         redis(setup.next());
         String cutOver = commands.next();
-        assertThat(new Run(cutOver + " --reverse").exits(1)).contains("omit --reverse");
+        assertThat(new Run("./murmur migrate roll-back").exits(1)).contains("run 'murmur migrate cut-over'");
         assertThat(new Run(cutOver).exits(0)).contains("clients may switch now");
         assertThat(forward.exits(0)).contains("migration finished").doesNotContain(RedisDeployment.PASSWORD);
         assertThat(RedisConnection.pairs(murmur.call("CONFIG", "GET", "maxmemory*", "notify-*")))
@@ -158,7 +158,7 @@ class MigrationGuideTest {
 
         redis(setup.next());
         Run reverse = new Run(commands.next()).await("following: ");
-        assertThat(new Run(cutOver).exits(1)).contains("add --reverse");
+        assertThat(new Run(cutOver).exits(1)).contains("run 'murmur migrate roll-back'");
         assertThat(new Run(commands.next()).exits(0)).contains("clients may switch now, if you have stopped");
         reverse.exits(0);
         assertThat(redis("INCR visits")).contains("3");
@@ -170,18 +170,18 @@ class MigrationGuideTest {
     void scansIfPsyncIsForbiddenAndGoesBackWithoutPause() throws Exception {
         commands("redis-cli ACL").forEach(this::redis);
         redis("ACL SETUSER migrator -psync -client|pause -client|unpause -client|kill");
-        String migrate = "./murmur migrate " + URL;
-        assertThat(new Run(migrate + " --check --replace").exits(1)).contains("Set notify-keyspace-events");
+        String migrate = "./murmur migrate start " + URL;
+        assertThat(new Run("./murmur migrate check --replace " + URL).exits(1)).contains("Set notify-keyspace-events");
         commands("redis-cli CONFIG").forEach(this::redis);
 
         Run forward = new Run(migrate + " --replace").await("following: ");
         redis("INCR visits");
-        new Run("./murmur migrate --cut-over --no-pause").exits(0);
+        new Run("./murmur migrate cut-over --no-pause").exits(0);
 
         assertThat(forward.exits(0))
                 .contains("warning PSYNC is not permitted", "Transactions do not arrive atomically");
         assertThat(murmur.call("DBSIZE")).isEqualTo(3L);
-        Run reverse = new Run(migrate + " --reverse").await("following: ");
+        Run reverse = new Run("./murmur migrate reverse " + URL).await("following: ");
         redis("INCR visits");
         assertThat(reverse.exits(1)).contains("applications have written to Redis");
     }
@@ -191,7 +191,7 @@ class MigrationGuideTest {
     void resumingDeletesSkippedKeysButNoKeysOfApplications() throws Exception {
         commands("redis-cli ").forEach(this::redis);
         murmur.call("FLUSHALL");
-        String migrate = "./murmur migrate " + URL;
+        String migrate = "./murmur migrate start " + URL;
         new Run(migrate).await("following: ").stop();
 
         new Run(migrate + " --skip-keys queue").await("following: ").stop();

@@ -107,22 +107,22 @@ class OperatorTest {
             Node d = cluster.start("d");
             awaitMembers(a, 3);
 
-            assertThat(runCli(a, "move", "d", "--zone", "attic", "--weight", "2"))
+            assertThat(runCli(a, "ring", "move", "d", "--zone", "attic", "--weight", "2"))
                     .isZero();
             assertThat(out.toString()).startsWith("'d' moves to zone attic, weight 2 (ring epoch ");
             assertThat(Objects.requireNonNull(ring(a).member(d.self())).zone()).isEqualTo("attic");
 
-            assertThat(runCli(a, "leave", "d")).isEqualTo(1);
+            assertThat(runCli(a, "ring", "leave", "d")).isEqualTo(1);
             assertThat(err.toString())
                     .contains("nothing was changed", "no quorum for 16 of 16 partitions of caches 'default'");
-            assertThat(runCli(a, "leave", "d", "--accept-risk")).isZero();
+            assertThat(runCli(a, "ring", "leave", "d", "--accept-risk")).isZero();
             assertThat(out.toString()).contains("'d' leaves (ring epoch ").contains("done in ");
             assertThat(ring(a).members()).hasSize(2);
             Await.until(
                     "d reports that it has left",
                     () -> String.valueOf(d.readiness().notReadyReason()).contains("has left the ring"));
 
-            assertThat(runCli(a, "ring", "--partitions")).isZero();
+            assertThat(runCli(a, "ring", "show", "--partitions")).isZero();
             assertThat(out.toString()).containsPattern("0-15 +(a b|b a)");
         }
     }
@@ -145,7 +145,7 @@ class OperatorTest {
             Await.until("d knows that it joins", () -> d.ringIfFormed() != null && ring(d).transition() != null);
             Await.until("b knows of the join", () -> ring(cluster.node("b")).transition() != null);
 
-            assertThat(runCli(a, "leave", "b")).isEqualTo(1);
+            assertThat(runCli(a, "ring", "leave", "b")).isEqualTo(1);
             assertThat(err.toString())
                     .contains("another change is in progress: 'd' joins")
                     .contains("abort");
@@ -154,7 +154,7 @@ class OperatorTest {
 
             // Stop d so that a delayed message cannot restart the join.
             cluster.stop("d");
-            assertThat(runCli(a, "abort")).isZero();
+            assertThat(runCli(a, "ring", "abort")).isZero();
             assertThat(ring(a).members()).hasSize(2);
             assertThat(ring(a).transition()).isNull();
             assertThat(getJson(a, "/cluster").path("lastChange").path("done").asBoolean(true))
@@ -166,12 +166,13 @@ class OperatorTest {
     void removingLiveMemberRequiresForce() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node a = cluster.node("a");
-            assertThat(runCli(a, "remove", "c"))
+            assertThat(runCli(a, "ring", "remove", "c"))
                     .as("removal without force, even before gossip from c")
                     .isEqualTo(1);
-            assertThat(err.toString()).contains("use 'leave', which preserves its data, or force the removal with");
+            assertThat(err.toString())
+                    .contains("use 'ring leave', which preserves its data, or force the removal with");
 
-            assertThat(runCli(a, "remove", "c", "--even-if-alive", "--accept-risk"))
+            assertThat(runCli(a, "ring", "remove", "c", "--even-if-alive", "--accept-risk"))
                     .isZero();
 
             assertThat(out.toString()).contains("'c' is removed (ring epoch ");
@@ -184,11 +185,11 @@ class OperatorTest {
         try (TestCluster cluster = TestCluster.started(folder, "a")) {
             Node a = cluster.node("a");
 
-            assertThat(runCli(a, "leave", "zz")).isEqualTo(1);
+            assertThat(runCli(a, "ring", "leave", "zz")).isEqualTo(1);
             assertThat(err.toString()).contains("'zz' matches no member; candidates: a");
-            assertThat(runCli(a, "abort")).isEqualTo(1);
+            assertThat(runCli(a, "ring", "abort")).isEqualTo(1);
             assertThat(err.toString()).contains("no ring change is in progress");
-            assertThat(runCli(a, "watch")).isZero();
+            assertThat(runCli(a, "ring", "watch")).isZero();
             assertThat(out.toString()).contains("no ring change is in progress");
             int http = a.httpPort();
             cluster.stop("a");
@@ -247,7 +248,7 @@ class OperatorTest {
                     .contains("changes and cache values require the token")
                     .contains(folder.toAbsolutePath() + "/a/http-token");
             assertThat(logged.lines()).anyMatch(line -> line.contains("401 to POST /ring/changes"));
-            assertThat(runCli(a, "abort", "--token", "not-the-token")).isEqualTo(1);
+            assertThat(runCli(a, "ring", "abort", "--token", "not-the-token")).isEqualTo(1);
             assertThat(err.toString()).contains("invalid token");
         }
     }
@@ -258,12 +259,13 @@ class OperatorTest {
             Node a = cluster.start("a");
             cluster.awaitConnected();
 
-            assertThat(runCli(a, "leave", "zz")).isEqualTo(1);
+            assertThat(runCli(a, "ring", "leave", "zz")).isEqualTo(1);
             assertThat(err.toString())
                     .contains("the token of node 'a' is configured by the setting"
                             + " http.token (from the command line); pass the token"
                             + " with --token-file FILE, --token TOKEN or MURMUR_HTTP_TOKEN");
-            assertThat(runCli(a, "leave", "zz", "--token", "very-secret")).isEqualTo(1);
+            assertThat(runCli(a, "ring", "leave", "zz", "--token", "very-secret"))
+                    .isEqualTo(1);
             assertThat(err.toString()).contains("'zz' matches no member; candidates: a");
         }
     }

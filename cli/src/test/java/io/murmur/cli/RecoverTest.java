@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code murmur recover} against in-process nodes. */
+/** Tests {@code murmur ring recover} against in-process nodes. */
 class RecoverTest {
 
     @Test
@@ -74,7 +74,7 @@ class RecoverTest {
         assertThat(recover(node, 1, "--region west")).contains("has not declared 'w1', 'w2' dead");
         assertThat(recover(node, 1, "--region east")).contains("not a survivor");
         assertThat(recover(node, 1, "--region north")).contains("not among the ring's regions: east, west");
-        assertThat(recover(node, 1, "--node w1")).contains("use 'remove'");
+        assertThat(recover(node, 1, "--node w1")).contains("use 'ring remove'");
         assertThat(recover(node, 1, "--region west --confirm yes")).contains("code does not match");
         assertThat(recover(node, 2, "--no-wait")).contains("--region or --node");
         for (String body : List.of("{", "[1]", "{}", "{\"region\": [\"west\"]}", "{\"regions\": \"west\"}")) {
@@ -113,7 +113,7 @@ class RecoverTest {
     private static String recover(Node node, int exitCode, String options) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
-        String command = "recover " + options + " --http 127.0.0.1:" + node.httpPort();
+        String command = "ring recover " + options + " --http 127.0.0.1:" + node.httpPort();
         int actual = Main.run(writer, writer, command.split(" "));
         assertThat(actual).as("%s", output).isEqualTo(exitCode);
         return output.toString();

@@ -43,14 +43,14 @@ class ReplicationFactorTest {
             FutureTask<Integer> load = new FutureTask<>(() -> load(cluster, cache));
             Thread.ofPlatform().start(load);
             try {
-                assertThat(run(cluster, "replicas 1 --cache default --accept-risk"))
+                assertThat(run(cluster, "ring replicas 1 --cache default --accept-risk"))
                         .startsWith("0: the replication factor of cache 'default' changes to 1")
                         .contains("done in");
                 awaitFactor(cluster, 1);
                 client.alterCache("default", CacheOptions.defaults().replicas(4));
                 awaitFactor(cluster, 4);
                 for (int replicas : List.of(2, 5)) {
-                    assertThat(run(cluster, "replicas " + replicas + " --no-wait --accept-risk"))
+                    assertThat(run(cluster, "ring replicas " + replicas + " --no-wait --accept-risk"))
                             .startsWith("0: ");
                     awaitFactor(cluster, replicas);
                 }
@@ -59,8 +59,8 @@ class ReplicationFactorTest {
             }
             int rounds = load.get();
 
-            assertThat(run(cluster, "replicas 0")).contains("from 1 to 16");
-            assertThat(run(cluster, "replicas 6 --cache default")).contains("allows at most 5");
+            assertThat(run(cluster, "ring replicas 0")).contains("from 1 to 16");
+            assertThat(run(cluster, "ring replicas 6 --cache default")).contains("allows at most 5");
             assertThatThrownBy(() -> client.alterCache(
                             "default", CacheOptions.defaults().replicas(2).maxEntries(5)))
                     .hasMessageContaining("separate request");
@@ -70,7 +70,7 @@ class ReplicationFactorTest {
             cluster.stop("d");
             Await.until(
                     "the node counts as stopped", () -> run(cluster, "status").contains(" stopped  "));
-            assertThat(run(cluster, "replicas 2 --accept-risk")).contains("'d' is down");
+            assertThat(run(cluster, "ring replicas 2 --accept-risk")).contains("'d' is down");
 
             // The configuration still has four replicas.
             cluster.start("d");

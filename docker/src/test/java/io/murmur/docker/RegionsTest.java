@@ -154,7 +154,8 @@ class RegionsTest {
     @Test
     @Order(3)
     void recoveryFencesRegionThatKeptRunning() throws IOException {
-        String recover = "recover --region " + remote.getFirst().getEnvMap().get("MURMUR_REGION");
+        String recover =
+                "ring recover --region " + remote.getFirst().getEnvMap().get("MURMUR_REGION");
         try (MurmurClient client = MurmurClient.builder()
                         .seed(remote.getFirst().name() + ":" + NodeContainer.PORT)
                         .startTimeout(ZoneCluster.TIMEOUT)

@@ -159,7 +159,7 @@ final class ControlSocket implements AutoCloseable {
             } catch (IOException e) {
                 throw new IOException(
                         "no migration is running in " + folder + " (" + e.getMessage()
-                                + "); start it with 'murmur migrate URL', and use the same --state and user",
+                                + "); start it with 'murmur migrate start URL', and use the same --state and user",
                         e);
             }
             writer(channel).println(request);

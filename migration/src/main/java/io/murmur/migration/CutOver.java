@@ -248,8 +248,8 @@ final class CutOver {
             throw new IOException("a new full copy has started; try again");
         }
         if (verifier.differences() > 0) {
-            throw new IOException(
-                    verifier.differences() + " keys or libraries differ; --verify --repair copies the keys again");
+            throw new IOException(verifier.differences()
+                    + " keys or libraries differ; 'migrate verify --repair' copies the keys again");
         }
     }
 

@@ -54,7 +54,7 @@ public final class Migration {
 
     private static final String SCAN_WARNING = "following keyspace notifications instead of PSYNC. Transactions do not"
             + " arrive atomically, each change copies its whole key, and a restart or a broken link needs a new full"
-            + " copy. Only --verify and --cut-over find a change whose notification was missing";
+            + " copy. Only verification and the cut-over find a change whose notification was missing";
 
     private final MigrationSettings settings;
     private final RedisSource source;
@@ -224,8 +224,9 @@ public final class Migration {
             }
             CutOverRequest wanted = CutOverRequest.parse(words.subList(1, words.size()));
             if (wanted.isReverse() != settings.isReverse()) {
-                throw new IOException("the running migration copies " + direction() + "; to cut it over, "
-                        + (settings.isReverse() ? "add" : "omit") + " --reverse");
+                throw new IOException(
+                        "the running migration copies " + direction() + "; to end it, run 'murmur migrate "
+                                + (settings.isReverse() ? "roll-back" : "cut-over") + "'");
             }
             out.accept("cutting over " + direction());
             announceWait(loop, out);
@@ -291,7 +292,7 @@ public final class Migration {
         out.accept("clients may switch now; writes have been paused for " + paused.toMillis() + " ms");
         out.accept("Redis stays paused until " + Instant.now().plus(keepPaused).truncatedTo(ChronoUnit.SECONDS)
                 + ", unless it restarts. To stay on Redis instead, run CLIENT UNPAUSE on each master and replica");
-        out.accept("once all clients have switched, the same URL with --reverse keeps Redis up to date");
+        out.accept("once all clients have switched, 'murmur migrate reverse URL' keeps Redis up to date");
     }
 
     /** Pauses Redis, and fails if a master was replaced since the first call, because the new one is not drained. */

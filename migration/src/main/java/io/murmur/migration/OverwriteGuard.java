@@ -60,7 +60,7 @@ record OverwriteGuard(
         }
         if (!hasKeys(murmur, settings.filter())) {
             throw new MigrationException(
-                    "the cache is empty, so --reverse would empty Redis; check --cache and --http");
+                    "the cache is empty, so 'migrate reverse' would empty Redis; check --cache and --http");
         }
         if (!settings.replaces()) {
             throw new MigrationException("Redis has keys, and " + settings.stateFolder()

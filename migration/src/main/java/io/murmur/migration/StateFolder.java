@@ -146,7 +146,7 @@ final class StateFolder implements AutoCloseable {
         return switch (stage()) {
             case NEW, FORWARD -> "the migration has not been cut over, so Redis has the newer data";
             case CUT_OVER, REVERSE ->
-                "the migration has been cut over, so Murmur may have newer data; --reverse copies it to Redis";
+                "the migration has been cut over, so Murmur may have newer data; 'migrate reverse' copies it to Redis";
             case RETURNED -> "the migration has been cut over back to Redis, which may have newer data";
         };
     }

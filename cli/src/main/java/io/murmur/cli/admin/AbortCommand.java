@@ -7,12 +7,12 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Implements {@code murmur abort}: aborts the ring change in progress. */
+/** Implements {@code murmur ring abort}: aborts the ring change in progress. */
 @Command(
         name = "abort",
         description = "Abort the ring change in progress. Partitions keep their current owners.",
-        footer = {"", "Example: ./murmur abort"})
-public final class AbortCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring abort"})
+final class AbortCommand extends Subcommand {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** Parent of the {@code murmur backup} subcommands. */
 @Command(
         name = "backup",
-        description = "Create, list, verify, restore and remove cluster backups in a directory or S3 bucket.",
+        description = "Create and restore backups in a directory or S3 bucket.",
         subcommands = {
             BackupCreateCommand.class,
             BackupFollowCommand.class,

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Implements {@code murmur backup create}: snapshots all nodes and downloads their SSTables. */
 @Command(
@@ -58,9 +57,7 @@ final class BackupCreateCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (keep != null && keep < 1) {
-            throw new ParameterException(command(), "--keep must be at least 1, not " + keep);
-        }
+        checkUsage(keep == null || keep >= 1, "--keep must be at least 1, not " + keep);
         BackupRepository backups = folder.open();
         Set<String> earlierTables = keep == null ? Set.of() : backups.tableNames();
         Backup created = creator.create(node, backups, command());

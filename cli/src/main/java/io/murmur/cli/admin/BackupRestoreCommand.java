@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Implements {@code murmur backup restore}: writes a backup's entries to a cluster. */
 @Command(
@@ -82,9 +81,9 @@ final class BackupRestoreCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
-            throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
-        }
+        checkUsage(
+                Files.isDirectory(tempDirectory) && Files.isWritable(tempDirectory),
+                "--temp-folder must be a writable directory, not " + tempDirectory);
         PrintWriter out = out();
         BackupRepository backups = folder.open();
         Backup backup =

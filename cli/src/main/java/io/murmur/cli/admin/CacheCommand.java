@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 /** Parent of the {@code murmur cache} subcommands. */
 @Command(
         name = "cache",
-        description = "List, create, configure, clear and drop caches in a running cluster.",
+        description = "List, create, configure, clear and drop caches.",
         subcommands = {
             CacheListCommand.class,
             CacheShowCommand.class,

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "Change a cache's settings on all nodes. Omitted settings keep their values.",
             "",
             "Changes survive restarts. A new TTL applies only to later writes. A lower size limit"
-                    + " starts eviction within seconds. ./murmur replicas changes the replication factor."
+                    + " starts eviction within seconds. ./murmur ring replicas changes the replication factor."
         },
         footer = {"", "Example: ./murmur cache set sessions --max-bytes 4GiB"})
 final class CacheSetCommand extends Subcommand {

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Export a cache with its databases to an RDB file for Redis or Valkey.",
+            "Export a cache with its databases to a Redis or Valkey RDB file.",
             "",
             "Takes a temporary backup while the cluster is running, so transactions are included completely or not at"
                     + " all. Stops at a key that the file cannot hold, unless --skip-keys lists it."
@@ -122,16 +122,14 @@ public final class ExportCommand extends Subcommand {
     }
 
     private void checkPaths() {
-        if (!isWritableDirectory(tempDirectory)) {
-            throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
-        }
+        checkUsage(
+                isWritableDirectory(tempDirectory), "--temp-folder must be a writable directory, not " + tempDirectory);
         // The final rename would replace a link or a device, such as /dev/stdout, instead of writing to it.
         boolean isSpecial =
                 Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
-        if (isSpecial || !isWritableDirectory(file.toAbsolutePath().getParent())) {
-            throw new ParameterException(
-                    command(), "FILE must be a new or regular file in a writable directory, not " + file);
-        }
+        checkUsage(
+                !isSpecial && isWritableDirectory(file.toAbsolutePath().getParent()),
+                "FILE must be a new or regular file in a writable directory, not " + file);
     }
 
     private static boolean isWritableDirectory(@Nullable Path path) {

@@ -24,14 +24,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code murmur import}: loads a Redis or Valkey RDB file into a cache. */
 @Command(
         name = "import",
         description = {
-            "Import the keys and TTLs of a Redis or Valkey RDB file into a cache.",
+            "Import the keys and TTLs of a Redis or Valkey RDB file.",
             "",
             "Imports strings, hashes, sets, sorted sets, lists, streams and function libraries. Stops at a key"
                     + " that cannot be imported, such as a module value, unless --skip-keys lists it."
@@ -74,9 +73,9 @@ public final class ImportCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (!Files.isDirectory(tempDirectory) || !Files.isWritable(tempDirectory)) {
-            throw new ParameterException(command(), "--temp-folder must be a writable directory, not " + tempDirectory);
-        }
+        checkUsage(
+                Files.isDirectory(tempDirectory) && Files.isWritable(tempDirectory),
+                "--temp-folder must be a writable directory, not " + tempDirectory);
         KeyFilter filter = skippedKeys.filter(command());
         Selection selection = new Selection(filter);
         node.cache(cache);

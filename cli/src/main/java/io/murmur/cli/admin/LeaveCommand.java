@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code murmur leave}: decommissions a live member. */
+/** Implements {@code murmur ring leave}: decommissions a live member. */
 @Command(
         name = "leave",
         description = {
@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
             "Clients are not affected. The process keeps running until you stop it, and its data"
                     + " directory is not deleted."
         },
-        footer = {"", "Example: ./murmur leave d"})
-public final class LeaveCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring leave d"})
+final class LeaveCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions.Checked options = new RingChangeOptions.Checked();

@@ -9,12 +9,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code murmur move}: changes a member's zone or weight. */
+/** Implements {@code murmur ring move}: changes a member's zone or weight. */
 @Command(
         name = "move",
         description = "Change a member's zone or weight, and rebalance partitions.",
-        footer = {"", "Example: ./murmur move b --zone zone-c --weight 2"})
-public final class MoveCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring move b --zone zone-c --weight 2"})
+final class MoveCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions.Checked options = new RingChangeOptions.Checked();

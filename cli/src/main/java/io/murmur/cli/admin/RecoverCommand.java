@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
-/** Implements {@code murmur recover}: fences and removes permanently lost nodes that {@code remove} cannot remove. */
+/** Implements {@code murmur ring recover}: fences and removes permanently lost nodes that {@code remove} cannot remove. */
 @Command(
         name = "recover",
         description = {
@@ -25,8 +24,8 @@ import picocli.CommandLine.ParameterException;
                     + " nodes are fenced: they stop if they return. Without --confirm, this is a dry run that shows"
                     + " what may be lost."
         },
-        footer = {"", "Example: ./murmur recover --region west"})
-public final class RecoverCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring recover --region west"})
+final class RecoverCommand extends Subcommand {
 
     private static final String RISKS = """
             What may be lost, by the columns above:
@@ -57,9 +56,7 @@ public final class RecoverCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (regions.isEmpty() && nodes.isEmpty()) {
-            throw new ParameterException(command(), "name the lost nodes with --region or --node");
-        }
+        checkUsage(!regions.isEmpty() || !nodes.isEmpty(), "name the lost nodes with --region or --node");
         ObjectNode request = AdminHttpClient.JSON.createObjectNode();
         regions.forEach(request.putArray("regions")::add);
         nodes.forEach(request.putArray("nodes")::add);

@@ -8,17 +8,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code murmur remove}: removes a dead member from the ring. */
+/** Implements {@code murmur ring remove}: removes a dead member from the ring. */
 @Command(
         name = "remove",
         description = {
             "Remove a dead member from the ring.",
             "",
             "Its data is copied from the other replicas. Writes below QUORUM that reached only this"
-                    + " node are lost. For a live member, use 'leave' instead."
+                    + " node are lost. For a live member, use 'ring leave' instead."
         },
-        footer = {"", "Example: ./murmur remove b"})
-public final class RemoveCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring remove b"})
+final class RemoveCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions.Checked options = new RingChangeOptions.Checked();

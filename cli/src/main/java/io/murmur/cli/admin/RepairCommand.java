@@ -13,14 +13,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Implements {@code murmur repair}: runs anti-entropy repair on demand. */
 @Command(
         name = "repair",
         sortOptions = false,
         description = {
-            "Compare the replicas of each partition now, and repair any differences.",
+            "Compare the replicas now, and repair any differences.",
             "",
             "Anti-entropy also does this automatically, once per 'repair-interval'. Each partition's"
                     + " repair is coordinated by its first live replica with a reachable HTTP port."
@@ -58,9 +57,7 @@ public final class RepairCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (key != null && partition != null) {
-            throw new ParameterException(command(), "--key and --partition are mutually exclusive");
-        }
+        checkUsage(key == null || partition == null, "--key and --partition are mutually exclusive");
         ClusterStatus cluster = node.cluster();
         RingStatus ring = node.ring();
         int partitionCount = ring.partitions();

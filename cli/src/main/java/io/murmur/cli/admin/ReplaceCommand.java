@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code murmur replace}: replaces a dead member with a new node. */
+/** Implements {@code murmur ring replace}: replaces a dead member with a new node. */
 @Command(
         name = "replace",
         description = {
@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
             "Start the new node with '--set join=false' to prevent it from joining. Alternatively,"
                     + " start it with '--replace', which makes this command unnecessary."
         },
-        footer = {"", "Example: ./murmur replace b --by e"})
-public final class ReplaceCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring replace b --by e"})
+final class ReplaceCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions.Checked options = new RingChangeOptions.Checked();

@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code murmur replicas}: changes the replication factor of the cluster or of a cache. */
+/** Implements {@code murmur ring replicas}: changes the replication factor of the cluster or of a cache. */
 @Command(
         name = "replicas",
         description = {
@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
             "All members must be up. Requests are served while data is copied. Caches that have the cluster's factor"
                     + " change with it. Other caches keep their factor, unless it exceeds the new one."
         },
-        footer = {"", "Example: ./murmur replicas 3 --cache sessions"})
-public final class ReplicasCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring replicas 3 --cache sessions"})
+final class ReplicasCommand extends Subcommand {
 
     @Mixin
     private RingChangeOptions.Checked options = new RingChangeOptions.Checked();

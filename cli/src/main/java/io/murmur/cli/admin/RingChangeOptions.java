@@ -18,7 +18,7 @@ class RingChangeOptions {
 
     @Option(
             names = "--no-wait",
-            description = "return once the change has started; use ./murmur watch to see its progress")
+            description = "return once the change has started; use ./murmur ring watch to see its progress")
     private boolean noWait;
 
     AdminHttpClient node() {

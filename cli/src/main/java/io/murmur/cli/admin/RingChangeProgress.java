@@ -80,7 +80,7 @@ final class RingChangeProgress {
             default -> {
                 if (wasRunning) {
                     throw new IOException(
-                            "the ring change has ended, but may have been aborted; check with ./murmur ring");
+                            "the ring change has ended, but may have been aborted; check with ./murmur ring show");
                 }
                 yield true;
             }

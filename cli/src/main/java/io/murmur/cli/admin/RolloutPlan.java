@@ -151,7 +151,7 @@ final class RolloutPlan {
                     nodesInRing().count() > replicas
                             ? new Decommission(last.name())
                             : new Wait("the remaining nodes cannot hold " + replicas
-                                    + " replicas; lower the factor with 'murmur replicas'"));
+                                    + " replicas; lower the factor with 'murmur ring replicas'"));
         }
         for (Pod pod : pods) {
             if (Objects.requireNonNull(pod.view()).epoch() < cluster.epoch()) {

@@ -18,7 +18,8 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "status",
         description = {
-            "Show the state of all nodes, as seen by one node, and which may be stopped.",
+            "Show the state of all nodes, and which may be stopped.",
+            "The states are those that one node sees.",
             "",
             "state: alive, suspect (silent, being probed through other nodes), unreachable"
                     + " (gossiping, but not responding to the contacted node), dead, stopped (shut down"

@@ -22,8 +22,9 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "top",
         description = {
-            "Show the hot keys, the largest keys, slow requests, queues and locks of the whole cluster.",
+            "Show hot keys, large keys, slow requests, queues and locks.",
             "",
+            "Covers the whole cluster.",
             "Refreshes until Ctrl-C, or prints once if the output is not a terminal. With security on, it needs the"
                     + " monitor permission, and shows only the names of keys that the user may read."
         },

@@ -8,7 +8,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Implements {@code murmur watch}: shows the progress of the current ring change. */
+/** Implements {@code murmur ring watch}: shows the progress of the current ring change. */
 @Command(
         name = "watch",
         description = {
@@ -16,8 +16,8 @@ import picocli.CommandLine.Mixin;
             "",
             "Exits with 1 if the change is aborted."
         },
-        footer = {"", "Example: ./murmur watch"})
-public final class WatchCommand extends Subcommand {
+        footer = {"", "Example: ./murmur ring watch"})
+final class WatchCommand extends Subcommand {
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();

@@ -35,6 +35,13 @@ public abstract class Subcommand implements Callable<Integer> {
         return command().getErr();
     }
 
+    /** Rejects the command line with exit code 2, unless the condition holds. */
+    protected final void checkUsage(boolean condition, String message) {
+        if (!condition) {
+            throw new CommandLine.ParameterException(command(), message);
+        }
+    }
+
     /** A command that only groups subcommands. Without one, it prints its usage and fails. */
     public abstract static class Group extends Subcommand {
 

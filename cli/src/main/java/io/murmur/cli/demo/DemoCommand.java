@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         name = "demo",
         sortOptions = false,
         description = {
-            "Run a local cluster under load while one node joins and another crashes.",
+            "Watch a cluster under load while a node joins and one crashes.",
             "",
             "Starts three nodes in three zones and replays a cache-aside workload through the Java"
                     + " client at QUORUM. Meanwhile a fourth node joins, and one node is killed with SIGKILL,"
@@ -130,16 +130,10 @@ public final class DemoCommand extends Subcommand {
                 : AccessTrace.read(traceFile, requests == null ? Integer.MAX_VALUE : requests);
         DemoOutput report = new DemoOutput(out(), Boolean.getBoolean(DemoOutput.TERMINAL_PROPERTY));
         try (LocalCluster cluster =
-                new LocalCluster(data, basePort, FOUNDERS, NODES, List.of("--set", "shards=1"), List.of())) {
-            Thread stop = new Thread(cluster::close, "stop-nodes");
-            cluster.checkPorts();
-            cluster.prepareFolder();
-            Runtime.getRuntime().addShutdownHook(stop);
+                new LocalCluster(data, basePort, FOUNDERS, NODES, LocalCluster.ONE_MACHINE_FLAGS, List.of())) {
+            Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
             report.line("Starting three nodes in three zones, with data in %s", data);
-            cluster.startFounders();
-            for (int node = 0; node < FOUNDERS; node++) {
-                cluster.awaitReady(node);
-            }
+            cluster.startEmpty();
             int exitCode = run(trace, options, cluster, report);
             if (keep) {
                 report.line(
@@ -199,7 +193,7 @@ public final class DemoCommand extends Subcommand {
 
     private static boolean isDone(CompletableFuture<?> future) throws InterruptedException {
         try {
-            future.get(50, TimeUnit.MILLISECONDS);
+            future.get(100, TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;

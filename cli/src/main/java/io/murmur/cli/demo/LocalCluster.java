@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public class LocalCluster implements AutoCloseable {
 
+    /** Node flags for a cluster that shares a few cores, and has no members elsewhere to wait for. */
+    static final List<String> ONE_MACHINE_FLAGS = List.of("--set=shards=1", "--set=founding-delay=0s");
+
     private static final String MARKER_FILE = "murmur-local-cluster";
     private static final int MAX_SEEDS = 3;
     protected static final int HTTP_OFFSET = 1000;
@@ -46,7 +49,7 @@ public class LocalCluster implements AutoCloseable {
     private static final int STOP_SECONDS = 20;
 
     /** Each poll is an HTTP request, which takes CPU time from the JVMs that are starting. */
-    private static final int POLL_MILLIS = 25;
+    private static final int POLL_MILLIS = 100;
 
     private final Path folder;
     private final int basePort;
@@ -115,14 +118,8 @@ public class LocalCluster implements AutoCloseable {
     /** Creates or empties the data directory. Rejects a non-empty directory that this class did not create. */
     public void prepareFolder() throws IOException {
         Path mark = folder.resolve(MARKER_FILE);
-        if (Files.isDirectory(folder) && !Files.exists(mark)) {
-            try (Stream<Path> content = Files.list(folder)) {
-                if (content.findAny().isPresent()) {
-                    throw new IOException("the directory " + folder
-                            + " contains files that are not from a previous demo;"
-                            + " empty it or choose another with --data");
-                }
-            }
+        if (!Files.exists(mark)) {
+            checkFolderIsEmpty();
         }
         try {
             if (Files.isDirectory(folder)) {
@@ -138,28 +135,39 @@ public class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Throws if any of the cluster's ports is in use. */
-    public void checkPorts() throws IOException {
-        if (basePort < 1 || respPort(nodes - 1) > 65535) {
-            throw new IOException(
-                    "--base-port must be from 1 to " + (65535 - RESP_OFFSET - nodes + 1) + ", not " + basePort);
+    final void checkFolderIsEmpty() throws IOException {
+        if (Files.isDirectory(folder) && !MoreFiles.listFiles(folder).isEmpty()) {
+            throw new IOException("the directory " + folder + " contains files that this command did not create;"
+                    + " empty it or choose another with --data");
         }
+    }
+
+    /** Throws if any of the cluster's ports is invalid or in use. */
+    public void checkPorts() throws IOException {
+        checkPorts("--base-port");
+    }
+
+    /** Like {@link #checkPorts()}, for a command that sets the Redis ports with the option {@code respOption}. */
+    final void checkPorts(String respOption) throws IOException {
         for (int node = 0; node < nodes; node++) {
-            for (int port : new int[] {port(node), httpPort(node), respPort(node)}) {
-                try (ServerSocket probe = new ServerSocket()) {
-                    probe.setReuseAddress(true);
-                    probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                } catch (IOException e) {
-                    throw new IOException(
-                            "port " + port
-                                    + " is in use; free it or change --base-port (nodes"
-                                    + " use consecutive ports from there, HTTP"
-                                    + " ports are " + HTTP_OFFSET
-                                    + " higher, Redis ports "
-                                    + RESP_OFFSET + " higher)",
-                            e);
-                }
-            }
+            checkPort(port(node), "port of node " + name(node), "--base-port");
+            checkPort(httpPort(node), "HTTP port of node " + name(node), "--base-port");
+            checkPort(respPort(node), "Redis port of node " + name(node), respOption);
+        }
+    }
+
+    private static void checkPort(int port, String purpose, String option) throws IOException {
+        if (port < 1 || port > 65_535) {
+            throw new IOException("the " + purpose + " must be from 1 to 65535, not " + port + "; change " + option);
+        }
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot listen on %s, the %s (%s); stop the program that uses it, or change %s"
+                            .formatted(port, purpose, e.getMessage(), option),
+                    e);
         }
     }
 
@@ -215,7 +223,7 @@ public class LocalCluster implements AutoCloseable {
         }
         command.addAll(List.of("--set", "initial-nodes=" + founders));
         command.addAll(extraFlags);
-        File log = folder.resolve(name(node) + ".log").toFile();
+        File log = logFile(node).toFile();
         // The node's standard input is a pipe that closes when this process exits.
         processes[node] = new ProcessBuilder(hosts.run(node, command))
                 .redirectErrorStream(true)
@@ -285,6 +293,10 @@ public class LocalCluster implements AutoCloseable {
 
     public Path dataFolder(int node) {
         return folder.resolve(name(node));
+    }
+
+    final Path logFile(int node) {
+        return folder.resolve(name(node) + ".log");
     }
 
     /** Returns the node's current or most recent process. */
@@ -371,7 +383,7 @@ public class LocalCluster implements AutoCloseable {
     }
 
     private String lastLogLine(int node) throws IOException {
-        List<String> lines = Files.readAllLines(folder.resolve(name(node) + ".log"));
+        List<String> lines = Files.readAllLines(logFile(node));
         return lines.isEmpty() ? "it wrote no log" : lines.get(lines.size() - 1);
     }
 

@@ -1,6 +1,6 @@
 /**
  * {@code ./murmur demo}: runs a local cluster under load, kills a node and verifies that no acknowledged write was
- * lost.
+ * lost. {@link io.murmur.cli.demo.DevCommand} runs such a cluster for development.
  * <ul>
  *   <li>{@link io.murmur.cli.demo.DemoCommand} drives the demo, and {@link io.murmur.cli.demo.LocalCluster} manages
  *       the node processes.

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "shell",
         description = {
-            "Run Redis commands at a prompt with completion, syntax hints and history.",
+            "Run Redis commands at a prompt with completion and history.",
             "Commands from -c or from redirected standard input run in order. The first failure exits" + " with code 1."
         },
         footer = {

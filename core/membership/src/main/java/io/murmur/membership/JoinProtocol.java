@@ -252,7 +252,8 @@ public final class JoinProtocol {
                 backoff.reset();
                 if (change instanceof RingChange.Join || change instanceof RingChange.Replace) {
                     RingChangeRisks.ofPlacement(ring, change)
-                            .forEach(risk -> LOG.warn("{}: unless 'abort' cancels its join, {}", self.name(), risk));
+                            .forEach(risk ->
+                                    LOG.warn("{}: unless 'ring abort' cancels its join, {}", self.name(), risk));
                 }
             }
             case RingChangeResult.Refused(String reason, boolean isRetryable)

@@ -145,7 +145,7 @@ final class RingProposer {
         RingChangeResult reply = proposal.sent == null
                 ? new RingChangeResult.Refused(
                         problem + "; the ring is unchanged and data is still served. If those voters are lost"
-                                + " permanently, use 'recover'",
+                                + " permanently, use 'ring recover'",
                         true)
                 : new RingChangeResult.Unknown(
                         problem + ", but some may have accepted, so the change may still start; check the ring");

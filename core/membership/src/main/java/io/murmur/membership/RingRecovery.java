@@ -113,7 +113,7 @@ public final class RingRecovery {
     }
 
     private static String fencedMessage(long epoch) {
-        return "this node is fenced: the cluster was recovered without it ('murmur recover', ring epoch " + epoch
+        return "this node is fenced: the cluster was recovered without it ('murmur ring recover', ring epoch " + epoch
                 + "), and its data is out of date; to rejoin, start it with an empty data directory";
     }
 

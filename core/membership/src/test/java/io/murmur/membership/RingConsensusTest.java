@@ -382,7 +382,7 @@ class RingConsensusTest {
                         refused -> assertThat(refused.reason())
                                 .isEqualTo("no majority of the voters 'a', 'b', 'c' responded (no response from 'b',"
                                         + " 'c'); the ring is unchanged and data is still served. If those"
-                                        + " voters are lost permanently, use 'recover'"));
+                                        + " voters are lost permanently, use 'ring recover'"));
         int before = fixture.sent.size();
         fixture.advance(60_000);
         assertThat(fixture.sent).as("no retries after the timeout").hasSize(before);

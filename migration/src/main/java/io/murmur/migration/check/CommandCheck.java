@@ -108,7 +108,7 @@ final class CommandCheck {
                         "DUMP is not permitted, so keys cannot be verified; grant user " + user + " +dump and ~*");
             } else {
                 report.warning(
-                        command + " is not permitted; grant it, or stop the writers and use --cut-over --no-pause");
+                        command + " is not permitted; grant it, or stop the writers and cut over with --no-pause");
             }
         });
         return !Objects.equals(permitted.get("PSYNC"), false);

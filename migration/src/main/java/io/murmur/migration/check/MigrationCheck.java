@@ -126,7 +126,7 @@ public final class MigrationCheck {
         try {
             new SourcePause(source).prepare();
         } catch (MigrationException e) {
-            report.warning("--cut-over cannot pause the replicas: " + e.getMessage());
+            report.warning("the cut-over cannot pause the replicas: " + e.getMessage());
         }
     }
 

@@ -333,7 +333,7 @@ public final class ReverseFollower implements Follower {
         Set<MasterIdentity> current = masters.refresh();
         if (!overwrites && current.stream().anyMatch(master -> master.hasApplicationWritesSince(known))) {
             throw new MigrationException("applications have written to Redis since the cut-over, so it is no longer"
-                    + " updated. If only Murmur's data counts, add --replace, and then run --verify --repair");
+                    + " updated. If only Murmur's data counts, add --replace, and then run 'migrate verify --repair'");
         }
         return current;
     }

@@ -114,7 +114,10 @@ public enum Setting {
             "2s",
             "how long a seed with an empty data directory waits for members of an existing cluster to connect,"
                     + " before it forms a new cluster"),
-    JOIN("join", "true", "whether to join an existing cluster automatically; if false, the node waits for 'replace'"),
+    JOIN(
+            "join",
+            "true",
+            "whether to join an existing cluster automatically; if false, the node waits for 'ring replace'"),
     REPLACE("replace", "", "the name or id of a dead member that this node replaces"),
     IGNORE_UNKNOWN_SETTINGS(
             "ignore-unknown-settings",

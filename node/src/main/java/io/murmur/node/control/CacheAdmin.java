@@ -149,7 +149,7 @@ public final class CacheAdmin {
                         ? propose(callback -> engine.change(change, callback))
                         : CompletableFuture.failedFuture(new Refused(
                                 "nothing was changed: " + String.join("; ", risks)
-                                        + ". To proceed anyway, run './murmur replicas' with --cache and --accept-risk",
+                                        + ". To proceed anyway, run './murmur ring replicas' with --cache and --accept-risk",
                                 false)));
     }
 

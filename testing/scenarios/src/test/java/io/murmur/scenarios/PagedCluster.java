@@ -143,7 +143,7 @@ final class PagedCluster {
         isDroppedBetweenRegions = filter;
     }
 
-    /** Destroys some nodes, and recovers the others as {@code murmur recover} does. */
+    /** Destroys some nodes, and recovers the others as {@code murmur ring recover} does. */
     void recoverWithout(List<NodeId> lost) {
         lost.forEach(world::lose);
         List<NodeId> survivors =

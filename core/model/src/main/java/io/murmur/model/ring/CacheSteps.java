@@ -52,7 +52,7 @@ public final class CacheSteps {
             }
             if (existing.replicas() != alter.settings().replicas()) {
                 throw new RingSteps.Refused("cache '" + name + "' has " + existing.replicas()
-                        + " replicas; change that number with 'murmur replicas'");
+                        + " replicas; change that number with 'murmur ring replicas'");
             }
             checkVersion(ring, alter.settings());
             caches.put(name, alter.settings());
@@ -60,8 +60,8 @@ public final class CacheSteps {
             requireExisting(previous, name);
             RingChange.SetReplicas inProgress = ring.replicationChange();
             if (inProgress != null && name.equals(inProgress.cache())) {
-                throw new RingSteps.Refused(
-                        RingSteps.describe(ring, inProgress) + "; wait for that to finish, or cancel it with 'abort'");
+                throw new RingSteps.Refused(RingSteps.describe(ring, inProgress)
+                        + "; wait for that to finish, or cancel it with 'ring abort'");
             }
             closed.add(name);
         } else if (change instanceof CacheChange.Drop) {

@@ -62,8 +62,8 @@ public final class RecoverySteps {
         }
         if (!isInProgress(ring) && hasMajority(ring, lost) && canRemoveOneByOne(stable, lost)) {
             throw new RingSteps.Refused("no recovery is needed, because enough voters and replicas survive: "
-                    + (ring.transition() == null ? "" : "cancel the change in progress with 'abort', then ")
-                    + "use 'remove' or 'replace' for each dead member");
+                    + (ring.transition() == null ? "" : "cancel the change in progress with 'ring abort', then ")
+                    + "use 'ring remove' or 'ring replace' for each dead member");
         }
         long epoch = ring.epoch()
                 + EPOCHS_PER_FENCED_NODE * (fenced.size() - ring.fenced().size());

@@ -41,7 +41,7 @@ public final class ReplicationSteps {
         if (replicas > ring.replicas()) {
             throw new Refused("cache '" + cache + "' cannot have " + replicas
                     + " replicas; this cluster allows at most " + ring.replicas()
-                    + ". Raise its factor first with 'murmur replicas " + replicas + "'");
+                    + ". Raise its factor first with 'murmur ring replicas " + replicas + "'");
         }
     }
 

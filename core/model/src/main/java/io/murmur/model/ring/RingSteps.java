@@ -84,7 +84,7 @@ public final class RingSteps {
             }
             if (RecoverySteps.isInProgress(ring)) {
                 throw new Refused(
-                        "a recovery cannot be aborted; if it waits for another lost node, run 'recover' for that node");
+                        "a recovery cannot be aborted; if it waits for another lost node, run 'ring recover' for that node");
             }
             return abort(ring);
         }
@@ -97,7 +97,7 @@ public final class RingSteps {
         if (inProgress != null) {
             throw new Refused(
                     "another change is in progress: " + describe(ring, inProgress.change())
-                            + "; wait for it to finish, or cancel it with 'abort'",
+                            + "; wait for it to finish, or cancel it with 'ring abort'",
                     true);
         }
         if (change instanceof RingChange.SetReplicas setReplicas) {

@@ -57,7 +57,7 @@ class RecoveryStepsTest {
 
     @Test
     void rejectsNeedlessOrImpossibleRecovery() {
-        assertThatThrownBy(() -> RecoverySteps.start(RING, ids(1))).hasMessageContaining("use 'remove'");
+        assertThatThrownBy(() -> RecoverySteps.start(RING, ids(1))).hasMessageContaining("use 'ring remove'");
         assertThatThrownBy(() -> RecoverySteps.start(RING, ids(1, 2, 3, 4, 5, 6)))
                 .hasMessageContaining("no member would survive");
         assertThatThrownBy(() -> RecoverySteps.start(RING, ids(1, 2, 9))).hasMessageContaining("not a member");

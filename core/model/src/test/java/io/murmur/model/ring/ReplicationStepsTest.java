@@ -102,7 +102,7 @@ class ReplicationStepsTest {
 
         assertRejected(ring, new SetReplicas(null, 0), "from 1 to 16");
         assertRejected(ring, new SetReplicas(null, 17), "from 1 to 16");
-        assertRejected(ring, new SetReplicas("c1", 4), "'murmur replicas 4'");
+        assertRejected(ring, new SetReplicas("c1", 4), "'murmur ring replicas 4'");
         assertRejected(ring, new SetReplicas(Caches.LOCKS, 1), "there is no cache");
         assertRejected(ring(33, 3, 3), new SetReplicas(null, 11), "33 owners");
         assertRejected(ring.withCaches(List.of(strict), List.of()), new SetReplicas(null, 2), "level THREE");

@@ -84,8 +84,8 @@ final class RingChangeRequest {
         allowFields("node");
         Member member = member();
         if (view.liveness(member.id()) == LivenessState.DEAD) {
-            throw HttpStatusException.badRequest(
-                    "'" + member.name() + "' is dead and cannot transfer its data: use 'remove' or 'replace'");
+            throw HttpStatusException.badRequest("'" + member.name()
+                    + "' is dead and cannot transfer its data: use 'ring remove' or 'ring replace'");
         }
         return new RingChange.Leave(member.id());
     }
@@ -97,7 +97,7 @@ final class RingChangeRequest {
         String reason = reasonNotDead(member);
         if (reason != null && !evenIfAlive) {
             throw HttpStatusException.badRequest(
-                    reason + ": use 'leave', which preserves its data, or force the removal with --even-if-alive"
+                    reason + ": use 'ring leave', which preserves its data, or force the removal with --even-if-alive"
                             + " (\"evenIfAlive\": true)");
         }
         return new RingChange.Remove(member.id());
@@ -199,7 +199,7 @@ final class RingChangeRequest {
         if (transition != null && found(name, ring.members()).isEmpty()) {
             for (Member joining : found(name, transition.members())) {
                 throw HttpStatusException.badRequest("'" + joining.name()
-                        + "' is still joining: wait for the join to finish, or cancel it with 'abort'");
+                        + "' is still joining: wait for the join to finish, or cancel it with 'ring abort'");
             }
         }
         return resolve(name, ring.members(), "member");

@@ -47,7 +47,7 @@ final class UnsupportedCommands {
                         + " file",
                 List.of("save", "bgsave", "bgrewriteaof", "lastsave"));
         reason.put(
-                "Murmur has no Redis replicas; use 'murmur export' for an RDB file, or 'murmur migrate --reverse' to keep"
+                "Murmur has no Redis replicas; use 'murmur export' for an RDB file, or 'murmur migrate reverse' to keep"
                         + " a Redis up to date",
                 List.of("psync", "sync", "replconf"));
         reason.put(

@@ -119,6 +119,7 @@ class DecommissionTest {
     private void leave() throws Exception {
         assertThat(Main.commandLine()
                         .execute(
+                                "ring",
                                 "leave",
                                 LocalCluster.name(LEAVING),
                                 "--http",

@@ -28,7 +28,7 @@ final class GuideProxy implements Closeable {
     }
 
     void switchToMurmur() throws IOException {
-        shell(between("--cut-over; then", "\nfi"));
+        shell(between("cut-over; then", "\nfi"));
     }
 
     private String between(String start, String end) {

@@ -71,7 +71,7 @@ class MigrationFaultsTest {
 
             workload.startReverse();
             run.migration().kill();
-            run.follow("--reverse");
+            run.reverse();
             run.verify(0);
             run.migration().assertFullCopies(0);
             workload.goBack();

@@ -84,9 +84,18 @@ final class MigrationRun implements AutoCloseable {
         return new RespClient(target.redisPort());
     }
 
-    /** Starts {@code murmur migrate URL} with more options. */
+    /** Starts {@code murmur migrate start URL} with more options. */
     MigrateProcess start(String... options) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(url, "--http", "127.0.0.1:" + target.httpPort()));
+        return startStep("start", options);
+    }
+
+    /** Starts {@code murmur migrate reverse URL}, and waits until it applies changes. */
+    void reverse() throws IOException {
+        startStep("reverse").awaitOutput("following: ");
+    }
+
+    private MigrateProcess startStep(String step, String... options) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(step, url, "--http", "127.0.0.1:" + target.httpPort()));
         if (source.tls() != null) {
             Path password = Files.writeString(folder.resolve("password"), RedisDeployment.PASSWORD);
             arguments.addAll(List.of("--source-password-file", password.toString()));
@@ -148,15 +157,24 @@ final class MigrationRun implements AutoCloseable {
         }
     }
 
-    /** Runs {@code --verify}, and returns its output. */
+    /** Runs {@code migrate verify}, and returns its output. */
     String verify(int expectedStatus) throws IOException {
-        return launch(List.of("--verify"), 0).awaitExit(expectedStatus);
+        return launch(List.of("verify"), 0).awaitExit(expectedStatus);
     }
 
-    /** Runs {@code --cut-over} with more options, and returns as soon as clients may switch. */
+    /** Runs {@code migrate cut-over} with more options, and returns as soon as clients may switch. */
     MigrateProcess cutOver(String... options) throws IOException {
+        return switchClients("cut-over", options);
+    }
+
+    /** Runs {@code migrate roll-back}, and returns as soon as clients may switch. */
+    MigrateProcess rollBack() throws IOException {
+        return switchClients("roll-back");
+    }
+
+    private MigrateProcess switchClients(String step, String... options) throws IOException {
         // A busy machine may need longer than the default. LargeMigrationTest checks the length of the pause.
-        List<String> arguments = new ArrayList<>(List.of("--cut-over", "--max-pause", "60"));
+        List<String> arguments = new ArrayList<>(List.of(step, "--max-pause", "60"));
         Collections.addAll(arguments, options);
         MigrateProcess cutOver = launch(arguments, 0);
         cutOver.awaitOutput("clients may switch now");

@@ -125,7 +125,7 @@ class MigrationTest {
             run.migration().awaitExit(0);
             run.assertEqual();
 
-            run.follow("--reverse");
+            run.reverse();
             source.awaitReply(to, "INFO clients", "paused_actions:none");
             faults.migrateSlots(to, from, 15_000, 16_000);
             murmur.call("INCR", "a");
@@ -206,8 +206,8 @@ class MigrationTest {
             run.migration().awaitExit(0);
 
             libraries.visit(target.redisPort());
-            run.follow("--reverse");
-            run.cutOver("--reverse").awaitExit(0);
+            run.reverse();
+            run.rollBack().awaitExit(0);
             run.migration().awaitExit(0);
 
             libraries.visit(run.source().master());

@@ -80,18 +80,18 @@ final class MixedWorkload implements AutoCloseable {
         return pause;
     }
 
-    /** Writes to Murmur, before and while {@code --reverse} runs. */
+    /** Writes to Murmur, before and while {@code migrate reverse} runs. */
     void startReverse() throws IOException {
         writer = startWriter(new RedisRouter(run.target().redisPort()));
         writer.awaitWrites(100);
-        run.follow("--reverse");
+        run.reverse();
         writer.awaitWrites(100);
     }
 
     /** Stops writing to Murmur, cuts over to the source, and compares both sides. */
     void goBack() throws IOException {
         writer.finish();
-        run.cutOver("--reverse").awaitExit(0);
+        run.rollBack().awaitExit(0);
         run.migration().awaitExit(0);
         compare();
         try (RedisRouter router = new RedisRouter(run.source())) {

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.HostAndPort;
 
-/** Steps the follower of {@code murmur migrate --reverse} by hand. Each test has a cache of its own. */
+/** Steps the follower of {@code murmur migrate reverse} by hand. Each test has a cache of its own. */
 @Tag("redis")
 @Timeout(120)
 @SuppressWarnings("NullAway.Init")
