@@ -39,7 +39,7 @@ final class ClientOptions {
     @Option(
             names = "--timeout",
             paramLabel = "MILLIS",
-            defaultValue = "1000",
+            defaultValue = "5000",
             description = "request timeout in milliseconds (default: ${DEFAULT-VALUE})")
     private long timeoutMillis;
 
