@@ -4,6 +4,7 @@ import io.murmur.benchmarks.collections.CollectionsCommand;
 import io.murmur.benchmarks.cost.CostCommand;
 import io.murmur.benchmarks.cost.ScansCommand;
 import io.murmur.benchmarks.cost.TransactionsCommand;
+import io.murmur.benchmarks.cost.WarmUpCommand;
 import io.murmur.benchmarks.disk.DiskCommand;
 import io.murmur.benchmarks.failover.FailoverCommand;
 import io.murmur.benchmarks.hitratio.HitRatioCommand;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             CostCommand.class,
             TransactionsCommand.class,
+            WarmUpCommand.class,
             ZonesCommand.class,
             ScansCommand.class,
             CollectionsCommand.class,
