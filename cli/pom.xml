@@ -22,6 +22,11 @@
   </properties>
 
   <dependencies>
+    <!-- First on the class path, so that printing the help opens no other library. -->
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-node</artifactId>
@@ -33,10 +38,6 @@
     <dependency>
       <groupId>io.murmur</groupId>
       <artifactId>murmur-migration</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jline</groupId>

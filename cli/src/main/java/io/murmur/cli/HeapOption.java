@@ -1,9 +1,20 @@
 package io.murmur.cli;
 
+import io.murmur.node.config.ConfigurationReader;
+import io.murmur.node.memory.MachineMemory;
 import io.murmur.node.memory.MemoryPlan;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 
-/** Prints the JVM option that sizes a node's heap. The launcher runs it with the arguments of {@code murmur node}. */
+/**
+ * Prints the JVM option that sizes a node's heap. The launcher runs it with the arguments of {@code murmur node}. It
+ * finds {@code --config} and {@code --set} without picocli, which would double its running time.
+ */
 public final class HeapOption {
 
     private HeapOption() {}
@@ -13,7 +24,30 @@ public final class HeapOption {
     }
 
     static String of(String... arguments) {
-        NodeCommand node = CommandLine.populateCommand(new NodeCommand(), arguments);
-        return "-Xmx" + (MemoryPlan.heapBytesFor(node.memoryBytes()) >> 20) + "m";
+        Path file = null;
+        Map<String, String> settings = new HashMap<>();
+        for (Iterator<String> words = expandArgumentFiles(arguments).iterator(); words.hasNext(); ) {
+            String[] option = words.next().split("=", 2);
+            if (option[0].equals("--config")) {
+                file = Path.of(option.length == 2 ? option[1] : words.next());
+            } else if (option[0].equals("--set")) {
+                String[] setting = (option.length == 2 ? option[1] : words.next()).split("=", 2);
+                settings.put(setting[0], setting[1]);
+            }
+        }
+        // A pipe can be read only once, and the node needs its content.
+        Path rereadable = file != null && Files.isRegularFile(file) ? file : null;
+        long memoryBytes = ConfigurationReader.readMemory(rereadable, System.getenv(), settings)
+                .orElseGet(() -> MachineMemory.detect().defaultNodeBytes());
+        return "-Xmx" + (MemoryPlan.heapBytesFor(memoryBytes) >> 20) + "m";
+    }
+
+    private static List<String> expandArgumentFiles(String[] arguments) {
+        for (String argument : arguments) {
+            if (argument.startsWith("@")) {
+                return new CommandLine(new NodeCommand()).parseArgs(arguments).expandedArgs();
+            }
+        }
+        return List.of(arguments);
     }
 }

@@ -85,9 +85,12 @@ public final class Main extends Subcommand {
     private record Section(String heading, List<Class<?>> commands) {}
 
     public static void main(String[] arguments) {
-        shortenDnsCacheTtl();
-        configureLogging();
-        disableLeakDetection();
+        // These steps open every JAR, which --help and --version do not need.
+        if (arguments.length > 0 && !arguments[0].startsWith("-")) {
+            shortenDnsCacheTtl();
+            configureLogging();
+            disableLeakDetection();
+        }
         System.exit(commandLine(arguments).execute(arguments));
     }
 

@@ -13,7 +13,6 @@ import io.murmur.node.memory.MappedFileReleaser;
 import io.murmur.node.memory.MemoryPlan;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,14 +121,6 @@ final class NodeCommand extends Subcommand {
         }
         stop.await();
         return 0;
-    }
-
-    /** Returns the setting {@code memory} in bytes, or its default. */
-    long memoryBytes() {
-        // A pipe can be read only once, and the node needs its content.
-        Path rereadable = file != null && Files.isRegularFile(file) ? file : null;
-        return ConfigurationReader.readMemory(rereadable, System.getenv(), flags())
-                .orElseGet(() -> MachineMemory.detect().defaultNodeBytes());
     }
 
     private static void logMemory(MemoryPlan plan) {

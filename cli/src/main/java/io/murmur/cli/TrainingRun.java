@@ -27,6 +27,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,10 +72,11 @@ public final class TrainingRun implements AutoCloseable {
             "CLUSTER SHARDS",
             "QUIT");
 
-    private static final int REQUESTS_PER_PHASE = 12_000;
+    private static final int REQUESTS_PER_PHASE = 3_000;
+    private static final int STEPS = 7;
 
     private static final int IN_FLIGHT = 64;
-    private static final int KEYS = 20_000;
+    private static final int KEYS = 5_000;
     private static final int PIPELINED = 16;
     private static final int FOUNDERS = 3;
     private static final int TIMEOUT_SECONDS = 60;
@@ -86,6 +88,7 @@ public final class TrainingRun implements AutoCloseable {
     private final Map<String, Node> running = new LinkedHashMap<>();
     private final Semaphore permits = new Semaphore(IN_FLIGHT);
     private final LongAdder succeeded = new LongAdder();
+    private int step;
 
     /**
      * Creates a training run and reserves a port for each node.
@@ -107,7 +110,28 @@ public final class TrainingRun implements AutoCloseable {
         Main.disableLeakDetection();
         try (TrainingRun run = new TrainingRun(Path.of(arguments[0]), REQUESTS_PER_PHASE)) {
             run.run();
+            run.announce("writing the archive");
         }
+        runNodeCommand(Path.of(arguments[0]));
+    }
+
+    /** Starts a node as the launcher does, so that those classes are archived too. Then exits the JVM. */
+    private static void runNodeCommand(Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("node.yaml"), """
+                port: %d
+                partitions: 1
+                storage: {free-disk-floor: 0}
+                http: {port: 0}
+                resp: {port: 0}
+                """.formatted(FreePorts.reserve()));
+        System.setIn(InputStream.nullInputStream());
+        Main.main(
+                new String[] {"node", "--config=" + file, "--data=" + folder.resolve("single"), "--stop-with-parent"});
+    }
+
+    /** Prints a line of progress, which the launcher recognizes by its counter. */
+    private void announce(String activity) {
+        System.out.println("[" + ++step + "/" + STEPS + "] " + activity);
     }
 
     /**
@@ -116,10 +140,12 @@ public final class TrainingRun implements AutoCloseable {
      * @throws IllegalStateException if a node does not become ready or a ring change fails
      */
     void run() throws IOException, InterruptedException {
+        announce("starting three nodes");
         for (String founder : founders()) {
             start(founder);
         }
         awaitReady();
+        announce("requests of the Java client");
         MurmurClient.Builder builder = MurmurClient.builder().requestTimeout(Duration.ofSeconds(TIMEOUT_SECONDS));
         founders().forEach(name -> builder.seed(address(name)));
         try (MurmurClient client = builder.build()) {
@@ -129,17 +155,23 @@ public final class TrainingRun implements AutoCloseable {
                 call(cache, level);
             }
             runJavaLoad(client);
+            announce("Redis commands");
             runRedisLoad(node("a").respPort());
             runAtomicRedisLoad(node("a").respPort());
             runTransactions();
             runKeyScans(node("a").respPort());
             sendHandshakeCommands(node("a").clusterModePort());
+            announce("administration");
+            fetch("/health/cluster");
+            fetch("/metrics");
             runImport();
             cache.clear();
+            announce("a node restarts");
             stop("c");
             call(cache, ConsistencyLevel.QUORUM);
             start("c");
             runUnderLoad(cache, this::awaitReady);
+            announce("a node joins and leaves");
             start("d");
             runUnderLoad(cache, this::awaitReady);
             runUnderLoad(cache, () -> leave("d"));
@@ -179,13 +211,12 @@ public final class TrainingRun implements AutoCloseable {
                 Map.entry("seeds", founders().stream().map(this::address).collect(Collectors.joining(","))),
                 Map.entry("initial-nodes", String.valueOf(FOUNDERS)),
                 Map.entry("shards", "1"),
-                // Longer than in production, so that requests do not time out on a busy machine.
-                Map.entry("timeouts.read", "10s"),
-                Map.entry("timeouts.write", "10s"),
+                // A join, a leave and a repair take time for each partition.
+                Map.entry("partitions", "64"),
                 // Small enough to trigger flushes, compactions and row eviction. Otherwise their first occurrence
                 // deoptimizes the write path.
-                Map.entry("storage.memtable-bytes", "512KiB"),
-                Map.entry("storage.row-cache-bytes", "1536KiB"),
+                Map.entry("storage.memtable-bytes", "256KiB"),
+                Map.entry("storage.row-cache-bytes", "768KiB"),
                 Map.entry("storage.free-disk-floor", "0"));
         running.put(name, Node.start(ConfigurationReader.read(null, Map.of(), settings), (reason, cause) -> {
             throw new IllegalStateException(reason, cause);
@@ -216,7 +247,7 @@ public final class TrainingRun implements AutoCloseable {
         Path dump = folder.resolve("dump.rdb");
         try (FileChannel file = FileChannel.open(dump, CREATE, READ, WRITE)) {
             RdbFileWriter rdb = new RdbFileWriter(file, RdbDialect.REDIS_7_2);
-            for (int key = 0; key < requestsPerPhase; key++) {
+            for (int key = 0; key < requestsPerPhase / 4; key++) {
                 List<byte[]> elements = IntStream.range(0, key % 32 < 3 ? 400 : 10)
                         .mapToObj(index -> ("element-" + index).getBytes(StandardCharsets.US_ASCII))
                         .toList();
@@ -236,11 +267,20 @@ public final class TrainingRun implements AutoCloseable {
         runCommand("import", dump.toString());
     }
 
+    private void fetch(String path) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), node("a").httpPort())) {
+            String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            socket.getInputStream().readAllBytes();
+        }
+    }
+
     private void runCommand(String... words) {
         List<String> command = new ArrayList<>(List.of(words));
         command.add("--http=127.0.0.1:" + node("a").httpPort());
         command.add("--token-file=" + folder.resolve("a").resolve(HttpToken.FILE));
-        int exitCode = Main.commandLine().execute(command.toArray(String[]::new));
+        int exitCode = Main.commandLine(words).execute(command.toArray(String[]::new));
         if (exitCode != 0) {
             throw new IllegalStateException(command + ": exit code " + exitCode);
         }

@@ -46,6 +46,7 @@ final class LauncherTest {
             package io.murmur.cli;
             public final class TrainingRun {
                 public static void main(String[] arguments) {
+                    System.out.println("[1/1] settings: " + System.getenv("MURMUR_JAVA_OPTIONS"));
                     Main.main(arguments);
                 }
             }
@@ -153,6 +154,7 @@ final class LauncherTest {
         }
         assertEquals("main two, library one", murmur(""));
         assertEquals(1, countMessages(TRAINING));
+        assertEquals(1, countMessages("[1/1] settings: null"), "progress is missing, or MURMUR_* was inherited");
     }
 
     @Test
