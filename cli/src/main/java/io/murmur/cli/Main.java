@@ -12,6 +12,7 @@ import io.murmur.cli.admin.RolloutCommand;
 import io.murmur.cli.admin.StatusCommand;
 import io.murmur.cli.admin.TopCommand;
 import io.murmur.cli.admin.UpgradeCommand;
+import io.murmur.cli.admin.UserCommand;
 import io.murmur.cli.common.Subcommand;
 import io.murmur.cli.demo.DemoCommand;
 import io.murmur.cli.demo.DevCommand;

@@ -120,7 +120,7 @@ class ClientCertificateTest {
         files.ca().issue("a");
         Path ca = files.file("ca.pem");
         SecuritySettings settings = new SecuritySettings(
-                files.file("a.pem"), files.file("a.key"), ca, ca, files.file("users.yaml"), true, false);
+                files.file("a.pem"), files.file("a.key"), ca, ca, files.file("users.yaml"), null, true, false);
 
         assertThatThrownBy(() -> Security.open(settings, "a", new SystemClock()))
                 .hasMessageContaining("separate CAs");

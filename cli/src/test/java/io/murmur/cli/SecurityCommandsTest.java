@@ -57,13 +57,13 @@ class SecurityCommandsTest {
     void userCommandGeneratesWorkingCredentials() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");
-        CommandResult alice = murmurWithInput("her password\n", "user", "alice");
-        CommandResult robot = murmur("user", "robot", "--token");
+        CommandResult alice = murmurWithInput("her password\n", "user", "entry", "alice");
+        CommandResult robot = murmur("user", "entry", "robot", "--generate-token");
         Matcher token = Pattern.compile("shown only once\\): (\\S+)").matcher(robot.err());
         assertThat(token.find()).isTrue();
         assertThat(alice.out()).doesNotContain("her password");
         assertThat(robot.out()).doesNotContain(token.group(1));
-        files.writeUsers(alice.out(), robot.out().replace("[read]", "[write]"));
+        files.writeUsers(alice.out(), robot.out().replace("read", "write"));
         assertThat(Users.read(files.file("users.yaml")).count()).isEqualTo(2);
         Files.writeString(folder.resolve("password"), "her password\n");
         Files.writeString(folder.resolve("token"), token.group(1) + "\n");
@@ -153,7 +153,7 @@ class SecurityCommandsTest {
 
     @Test
     void rejectsEmptyPassword() {
-        CommandResult result = murmurWithInput("\n", "user", "alice");
+        CommandResult result = murmurWithInput("\n", "user", "entry", "alice");
 
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.out()).isEmpty();
@@ -163,8 +163,9 @@ class SecurityCommandsTest {
     void userCommandGeneratesRightsAndRules() throws Exception {
         CommandResult shop = murmur(
                 "user",
+                "entry",
                 "shop",
-                "--token",
+                "--generate-token",
                 "--right",
                 "orders=%R~it's=#,]*",
                 "--right",
@@ -178,19 +179,24 @@ class SecurityCommandsTest {
         assertThat(user.hasPermission(Permission.MONITOR, User.ANY_CACHE)).isTrue();
         assertThat(user.hasPermission(Permission.READ, "orders")).isFalse();
         assertThat(user.channels().text()).isEqualTo("&a.*");
-        assertThat(murmur("user", "shop", "--token", "--right", "read").err()).contains("such as orders=read");
-        assertThat(murmur("user", "shop", "--token", "--channel", "a.*").err())
+        assertThat(murmur("user", "entry", "shop", "--generate-token", "--right", "read")
+                        .err())
+                .contains("such as orders=read");
+        assertThat(murmur("user", "entry", "shop", "--generate-token", "--channel", "a.*")
+                        .err())
                 .contains("not a channel rule")
                 .doesNotContain("token");
     }
 
     @Test
     void rejectsInvalidUserNameOrOversizedPassword() {
-        assertThat(murmurWithInput("secret\n", "user", "a:b").err()).contains("without colon");
-        assertThat(murmurWithInput("secret\n", "user", "a".repeat(65)).exitCode())
+        assertThat(murmurWithInput("secret\n", "user", "entry", "a:b").err()).contains("without colon");
+        assertThat(murmurWithInput("secret\n", "user", "entry", "a".repeat(65)).exitCode())
                 .isEqualTo(2);
-        assertThat(murmur("user", "a\u0085b", "--token").out()).isEmpty();
-        assertThat(murmurWithInput("s".repeat(513), "user", "alice").err()).contains("1 to 512 bytes");
+        assertThat(murmur("user", "entry", "a\u0085b", "--generate-token").out())
+                .isEmpty();
+        assertThat(murmurWithInput("s".repeat(513), "user", "entry", "alice").err())
+                .contains("1 to 512 bytes");
     }
 
     @Test
@@ -242,7 +248,7 @@ class SecurityCommandsTest {
         assertRejected(
                 murmur("node", "--data", folder.toString(), "--set", "security=on", "--set", "tls.key=some.key"),
                 "security is on (from the command line)",
-                "'tls.certificate', 'tls.trust', 'users'",
+                "'tls.certificate', 'tls.trust'",
                 "docs/guides/security.md");
     }
 

@@ -9,7 +9,7 @@ import io.murmur.client.internal.options.DefaultCredentials;
 public interface Credentials {
 
     /**
-     * Returns the credentials of a user from the nodes' users file.
+     * Returns the credentials of a user with a password.
      *
      * @param user 1 to 64 bytes in UTF-8
      * @param password 1 to 512 bytes in UTF-8

@@ -384,7 +384,7 @@ public interface MurmurClient extends AutoCloseable {
         /**
          * Authenticates with a user name and a password. Requires {@linkplain #tls(Path) TLS}.
          *
-         * @param user a user from the nodes' users file, 1 to 64 bytes in UTF-8
+         * @param user the user's name, 1 to 64 bytes in UTF-8
          * @param password 1 to 512 bytes in UTF-8
          * @throws IllegalArgumentException if a length is out of range
          */

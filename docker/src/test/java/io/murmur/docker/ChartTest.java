@@ -97,7 +97,7 @@ class ChartTest {
                 .contains("DNSName: murmur-nodes.default.svc.cluster.local", "DNSName: localhost");
         assertThat(secret(objects, "murmur-user-app", "ca.crt")).isEqualTo(Files.readString(ca));
         SecuritySettings files =
-                new SecuritySettings(certificate, folder.resolve("tls.key"), ca, ca, users, false, false);
+                new SecuritySettings(certificate, folder.resolve("tls.key"), ca, ca, users, null, false, false);
         try (Security security = Security.open(files, "chart", new SystemClock())) {
             assertThat(permissions(security, objects, "admin")).contains(Permission.ADMIN);
             assertThat(permissions(security, objects, "app")).containsOnly(Permission.READ, Permission.WRITE);

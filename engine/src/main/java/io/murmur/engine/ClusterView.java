@@ -86,6 +86,14 @@ public record ClusterView(
                 .orElse(null);
     }
 
+    /** Returns the names of a ring's nodes that are not known to have adopted it, including dead nodes. */
+    public List<String> namesBehind(Ring decided) {
+        return decided.participants().stream()
+                .filter(node -> ringEpoch(node.id()) < decided.epoch())
+                .map(Member::name)
+                .toList();
+    }
+
     private long ringEpoch(NodeId node) {
         return endpoint(node)
                 .map(endpoint -> endpoint.state().digest().ringEpoch())

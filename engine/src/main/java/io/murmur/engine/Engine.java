@@ -55,6 +55,7 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -84,6 +85,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -539,6 +541,16 @@ public final class Engine implements Receiver {
      */
     public void change(CacheChange change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
         control.run(() -> membership().change(change, callback));
+    }
+
+    /** Proposes a change of the users; see {@link RingConsensus#changeUsers}. Calls back on the control thread. */
+    public void changeUsers(UnaryOperator<ClusterUsers> change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        control.run(() -> membership().changeUsers(change, callback));
+    }
+
+    /** Reports the cluster's users on the control thread; see {@link io.murmur.membership.UserFollower#start}. */
+    public void followUsers(ClusterUsers initial, Consumer<ClusterUsers> onUsers) {
+        control.run(() -> membership().followUsers(initial, onUsers));
     }
 
     /**

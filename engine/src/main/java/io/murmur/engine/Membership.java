@@ -31,10 +31,12 @@ import io.murmur.membership.RingConsensus;
 import io.murmur.membership.RingRecovery;
 import io.murmur.membership.RingStore;
 import io.murmur.membership.UpgradeProtocol;
+import io.murmur.membership.UserFollower;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -58,6 +60,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -160,6 +163,7 @@ public final class Membership {
     private final RingRecovery recovery;
     private final BootstrapScheduler bootstrap;
     private final NodeIdentities identities;
+    private final UserFollower users;
     private @Nullable Gossiper gossiper;
 
     /** The Sentinel ports of this node, until all nodes can decode them. */
@@ -220,6 +224,7 @@ public final class Membership {
                 consensus::ring,
                 () -> gossiper,
                 this::gossipUptime);
+        this.users = new UserFollower(settings.self(), consensus, environment.network(), environment.timers());
         int seeds = settings.otherSeeds() + (settings.isSeed() ? 1 : 0);
         this.founding = new ClusterFounding(
                 self,
@@ -527,6 +532,7 @@ public final class Membership {
         if (gossiper != null && !stopped) {
             if (message instanceof GossipMessage.Pong pong) {
                 identities.receive(from, pong);
+                users.receive(from, pong);
             }
             gossiper.receive(from, message);
         }
@@ -595,6 +601,15 @@ public final class Membership {
      */
     public void recover(Set<NodeId> lost, boolean isConfirmed, BiConsumer<@Nullable Ring, @Nullable String> callback) {
         recovery.recover(lost, isConfirmed, result -> reportResult(result, callback));
+    }
+
+    /** Proposes a change of the users, and reports the outcome like {@link #change(RingChange, BiConsumer)}. */
+    void changeUsers(UnaryOperator<ClusterUsers> change, BiConsumer<@Nullable Ring, @Nullable String> callback) {
+        consensus.changeUsers(change, result -> reportResult(result, callback));
+    }
+
+    void followUsers(ClusterUsers initial, Consumer<ClusterUsers> onUsers) {
+        users.start(environment.random().nextLong() >>> 2, initial, onUsers);
     }
 
     private void reportResult(RingChangeResult result, BiConsumer<@Nullable Ring, @Nullable String> callback) {

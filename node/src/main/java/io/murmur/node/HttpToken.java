@@ -3,14 +3,12 @@ package io.murmur.node;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Secret;
 import io.murmur.node.config.Setting;
+import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
 
@@ -71,15 +69,9 @@ public record HttpToken(Secret secret, String location) {
     private static void generate(Path file) throws IOException {
         byte[] random = new byte[RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
-        boolean isPosix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-        FileAttribute<?>[] ownerOnly = isPosix
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
         Path temporary = file.resolveSibling(FILE + ".tmp");
         Files.deleteIfExists(temporary);
-        Files.createFile(temporary, ownerOnly);
+        Files.createFile(temporary, FileDisk.ownerOnly(file));
         Files.writeString(temporary, Base64.getUrlEncoder().withoutPadding().encodeToString(random) + "\n");
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -244,6 +244,9 @@ public final class Node implements NodeView, AutoCloseable {
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
             this.inspector = newInspector();
             registerQueries();
+            if (security != null) {
+                security.warmUp(engine.ring());
+            }
             HttpToken token = HttpToken.of(configuration);
             this.http = new HttpServer(
                     routes(),
@@ -309,6 +312,9 @@ public final class Node implements NodeView, AutoCloseable {
                     resp == null ? null : resp.advertisedPorts(ServerMode.SENTINEL),
                     loadMeter(),
                     readiness::hasFault);
+            if (security != null) {
+                engine.followUsers(security.initialUsers(), security::setClusterUsers);
+            }
         } catch (IOException | RuntimeException | InvariantError e) {
             teardown.run(e);
             throw e;

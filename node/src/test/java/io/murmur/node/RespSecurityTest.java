@@ -319,7 +319,7 @@ class RespSecurityTest {
         String before = Files.readString(files.file("users.yaml"));
         client.run("AUTH root rootroot");
         assertThat(client.run("ACL SETUSER rita on >secret"))
-                .startsWith("(error) ERR users are defined in the file " + files.file("users.yaml"));
+                .startsWith("(error) ERR ACL cannot change users; use 'murmur user add'");
         files.writeUsers("- name: alice\n  rights: {}\n");
         assertThat(client.run("ACL LOAD"))
                 .startsWith("(error) ERR users file not reloaded: ")

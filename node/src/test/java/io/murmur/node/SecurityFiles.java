@@ -1,5 +1,6 @@
 package io.murmur.node;
 
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.security.SecretHash;
 import io.murmur.security.Security;
 import io.murmur.security.SecuritySettings;
@@ -61,11 +62,20 @@ public final class SecurityFiles {
     /** Loads the security configuration for tests that need no running node. */
     public Security openSecurity() throws Exception {
         ca.issue("a");
-        return Security.open(
+        Security opened = Security.open(
                 new SecuritySettings(
-                        file("a.pem"), file("a.key"), file("ca.pem"), file("ca.pem"), file("users.yaml"), false, false),
+                        file("a.pem"),
+                        file("a.key"),
+                        file("ca.pem"),
+                        file("ca.pem"),
+                        file("users.yaml"),
+                        null,
+                        false,
+                        false),
                 "a",
                 new SystemClock());
+        opened.setClusterUsers(ClusterUsers.UNSET);
+        return opened;
     }
 
     public TestCertificateAuthority ca() {

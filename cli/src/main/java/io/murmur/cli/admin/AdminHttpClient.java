@@ -199,6 +199,14 @@ final class AdminHttpClient {
         return post(address, "/caches/changes", change);
     }
 
+    /** Adds, changes or removes a user, and returns the node's response. Never sends a hash without TLS. */
+    JsonNode changeUser(JsonNode change) throws IOException, InterruptedException {
+        if (!usesTls(address)) {
+            throw new IOException("changing users needs TLS; pass --tls-trust, and set 'security: on' on the nodes");
+        }
+        return post(address, "/users/changes", change);
+    }
+
     /** Returns the progress of a delete-by-prefix job. */
     RemovalStatus removal(long id) throws IOException, InterruptedException {
         return ApiJson.read(get("/caches/removals/" + id), RemovalStatus.class);

@@ -3,6 +3,7 @@ package io.murmur.cli.backup;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import com.google.crypto.tink.subtle.AesGcmHkdfStreaming;
+import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -12,8 +13,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -46,14 +45,8 @@ public final class BackupKey {
     public static BackupKey generate(Path file) throws IOException {
         byte[] secret = new byte[KEY_BYTES];
         new SecureRandom().nextBytes(secret);
-        FileAttribute<?>[] ownerOnly =
-                file.getFileSystem().supportedFileAttributeViews().contains("posix")
-                        ? new FileAttribute<?>[] {
-                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                        }
-                        : new FileAttribute<?>[0];
-        try (FileChannel out =
-                FileChannel.open(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly)) {
+        try (FileChannel out = FileChannel.open(
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), FileDisk.ownerOnly(file))) {
             ByteBuffer text =
                     StandardCharsets.US_ASCII.encode(Base64.getEncoder().encodeToString(secret) + "\n");
             while (text.hasRemaining()) {

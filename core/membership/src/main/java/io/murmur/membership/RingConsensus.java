@@ -6,6 +6,7 @@ import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -196,6 +198,15 @@ public final class RingConsensus {
         change(new RingUpdate.Caches(change), callback);
     }
 
+    /**
+     * Proposes a change of the users, and reports the result like {@link #change(RingChange, Consumer)}.
+     *
+     * @param change a pure function, which rejects the change with an {@link IllegalArgumentException}
+     */
+    public void changeUsers(UnaryOperator<ClusterUsers> change, Consumer<RingChangeResult> callback) {
+        change(new RingUpdate.Users(change), callback);
+    }
+
     void change(RingUpdate step, Consumer<RingChangeResult> callback) {
         if (ring == null) {
             callback.accept(new RingChangeResult.Refused("this node has no ring yet; retry on a cluster member", true));
@@ -223,7 +234,7 @@ public final class RingConsensus {
         proposer.proposeUntilApplied(new RingUpdate.Synced(self, RingUpdate.changeStartEpoch(joint)));
     }
 
-    /** Ends the epoch of {@code current} by proposing an unchanged ring, until any later ring is adopted. */
+    /** Ends the epoch of {@code current} by proposing the same ring for the next, until any later ring is adopted. */
     public void endEpoch(Ring current) {
         proposer.proposeUntilApplied(new RingUpdate.Finish(ClusterVersion.nextRing(current, current.version())));
     }

@@ -3,6 +3,7 @@ package io.murmur.membership;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.CacheSteps;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.ReplicationSteps;
@@ -12,6 +13,7 @@ import io.murmur.model.ring.RingSteps;
 import io.murmur.model.ring.Transition;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,6 +137,27 @@ sealed interface RingUpdate {
                 throw new IllegalStateException("cannot record a catch-up: no ring exists");
             }
             return RingSteps.synced(ring, node);
+        }
+    }
+
+    /**
+     * A change of the users. It is not idempotent: {@link RingProposer} applies it again only after another ring has won
+     * the epoch for which it was proposed.
+     */
+    record Users(UnaryOperator<ClusterUsers> change) implements RingUpdate {
+        @Override
+        public boolean isApplied(@Nullable Ring ring) {
+            return false;
+        }
+
+        @Override
+        public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
+            ClusterVersion.require(Objects.requireNonNull(ring), ClusterVersion.V6, "changing users");
+            try {
+                return ClusterVersion.nextRing(ring, ring.version()).withUsers(change.apply(ring.users()));
+            } catch (IllegalArgumentException e) {
+                throw new RingSteps.Refused(String.valueOf(e.getMessage()));
+            }
         }
     }
 

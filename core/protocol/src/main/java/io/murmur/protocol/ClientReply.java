@@ -9,6 +9,7 @@ import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.pubsub.Delivery;
@@ -86,6 +87,11 @@ public sealed interface ClientReply extends Message.Reply {
      */
     @Wire(22)
     record RingReply(long id, long epoch, Ring ring, long wallMillis, long leadMillis) implements ClientReply {
+        /** Removes the users from the ring, because clients must not see their hashes. */
+        public RingReply {
+            ring = ring.withUsers(ClusterUsers.UNSET);
+        }
+
         @Override
         public int sinceVersion() {
             return ring.version();

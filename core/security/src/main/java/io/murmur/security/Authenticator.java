@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +39,9 @@ public final class Authenticator implements AutoCloseable {
 
     /** Maximum number of callers that wait for one check of identical credentials. */
     private static final int MAX_WAITERS_PER_CHECK = 1024;
+
+    /** How long a login waits for the cluster's users. */
+    private static final int LOADING_TIMEOUT_SECONDS = 5;
 
     private static final int MAX_CACHED_CHECKS = 1024;
     private static final int MAX_ADDRESSES = 4096;
@@ -84,7 +88,11 @@ public final class Authenticator implements AutoCloseable {
     private static final Verdict BUSY =
             new Verdict.Refused("busy: too many password checks are queued; try again", false);
 
+    private static final Verdict LOADING = new Verdict.Refused(
+            "this node is waiting for other nodes to confirm the cluster's users; try again", false);
+
     private final Supplier<Users> users;
+    private final CompletableFuture<?> usersLoaded;
     private final LongSupplier nanoClock;
     private final ThreadPoolExecutor executor;
     private final SecretKeySpec fingerprintKey;
@@ -101,8 +109,14 @@ public final class Authenticator implements AutoCloseable {
     private final Map<String, List<Consumer<Verdict>>> pendingChecks = new HashMap<>();
     private final Map<String, Attempts> addresses = bounded(MAX_ADDRESSES);
 
-    Authenticator(Supplier<Users> users, LongSupplier nanoClock, String threadName) {
+    /**
+     * Creates an authenticator and its thread.
+     *
+     * @param usersLoaded completes when {@code users} includes the cluster's users
+     */
+    Authenticator(Supplier<Users> users, CompletableFuture<?> usersLoaded, LongSupplier nanoClock, String threadName) {
         this.users = users;
+        this.usersLoaded = usersLoaded;
         this.nanoClock = nanoClock;
         this.executor = new ThreadPoolExecutor(
                 1,
@@ -128,23 +142,24 @@ public final class Authenticator implements AutoCloseable {
     }
 
     /**
-     * Hashes one password if any user has one, so that the JIT compiler optimizes that code before clients wait for it.
-     * Blocks for as long as a check takes.
-     */
-    void warmUp() {
-        Users current = users.get();
-        if (current.all().stream().anyMatch(user -> user.secret() instanceof SecretHash.OfPassword)) {
-            boolean unused = current.dummyHash().matches("warm-up");
-        }
-    }
-
-    /**
-     * Authenticates a client.
+     * Authenticates a client. While the node starts, an unknown user waits for the cluster's users, because many
+     * clients do not retry a rejected login.
      *
      * @param address the client's address, for rate limiting
      * @param callback called once, either inline or later on another thread
      */
     public void check(WireCredentials credentials, String address, Consumer<Verdict> callback) {
+        if (!usersLoaded.isDone() && !isKnown(credentials)) {
+            if (usersLoaded.getNumberOfDependents() >= MAX_WAITERS_PER_CHECK) {
+                callback.accept(LOADING);
+                return;
+            }
+            usersLoaded
+                    .<Runnable>thenApply(ignored -> () -> check(credentials, address, callback))
+                    .completeOnTimeout(() -> callback.accept(LOADING), LOADING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .thenAccept(Runnable::run);
+            return;
+        }
         switch (credentials) {
             case WireCredentials.Token token -> {
                 User user = users.get().ofToken(token.token());
@@ -164,8 +179,15 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
+    private boolean isKnown(WireCredentials credentials) {
+        return switch (credentials) {
+            case WireCredentials.Token token -> users.get().ofToken(token.token()) != null;
+            case WireCredentials.Password password -> users.get().named(password.user()) != null;
+        };
+    }
+
     /**
-     * Applies the current users file to an earlier verdict. Call it on a connection's event loop when the verdict
+     * Applies the current users to an earlier verdict. Call it on a connection's event loop when the verdict
      * arrives, because a reload in between has skipped the connection, which had no user yet.
      */
     public Verdict revalidate(Verdict verdict) {
@@ -173,7 +195,7 @@ public final class Authenticator implements AutoCloseable {
             return verdict;
         }
         User current = users.get().named(before.name());
-        return current != null && current.secret().equals(before.secret()) ? new Verdict.Authenticated(current) : WRONG;
+        return current != null && current.hasSameLogin(before) ? new Verdict.Authenticated(current) : WRONG;
     }
 
     /** Returns the result if no hashing is needed. Otherwise starts or joins an asynchronous check and returns null. */

@@ -70,7 +70,7 @@ public sealed interface SecretHash {
             String[] parts = text.split("\\$", -1);
             if (parts.length != 4 || !parts[0].equals(SCHEME) || !parts[1].matches("\\d{1,7}")) {
                 throw new IllegalArgumentException(
-                        "password must be " + SCHEME + "$iterations$salt$hash, as './murmur user' prints it");
+                        "password must be " + SCHEME + "$iterations$salt$hash, as './murmur user entry' prints it");
             }
             int iterations = Integer.parseInt(parts[1]);
             if (iterations < MIN_ITERATIONS || iterations > MAX_ITERATIONS) {
@@ -164,8 +164,8 @@ public sealed interface SecretHash {
          */
         static OfToken parse(String text) {
             if (!text.matches("sha256\\$[0-9a-f]{64}")) {
-                throw new IllegalArgumentException("token must be " + SCHEME
-                        + "$ and 64 hexadecimal digits, as './murmur user --token' prints it");
+                throw new IllegalArgumentException(
+                        "token must be " + SCHEME + "$ and 64 hexadecimal digits, as './murmur user entry' prints it");
             }
             return new OfToken(text.substring(SCHEME.length() + 1));
         }

@@ -1,6 +1,9 @@
 package io.murmur.security;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.Clock;
+import io.murmur.model.ring.ClusterUsers;
+import io.murmur.model.ring.Ring;
 import io.murmur.transport.ClientTlsFactory;
 import io.murmur.transport.FileReloader;
 import io.murmur.transport.Trust;
@@ -15,6 +18,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -22,6 +26,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +47,9 @@ public final class Security implements AutoCloseable {
     private final SecuritySettings files;
     private final Clock clock;
     private final FileReloader<Certificates> certificates;
-    private final FileReloader<Users> users;
+    private final FileReloader<Users> fileUsers;
+    private final ClusterUsers initialUsers;
+    private final CompletableFuture<Void> usersLoaded = new CompletableFuture<>();
     private final Authenticator authenticator;
     private final InsecureClients insecureClients;
     private final TlsHandshakeExecutor inboundHandshakes;
@@ -50,6 +58,9 @@ public final class Security implements AutoCloseable {
     private final ScheduledExecutorService poller;
     private long lastDaysLeft = Long.MAX_VALUE;
     private volatile Runnable usersChanged = () -> {};
+    private volatile BiConsumer<String, Boolean> onReload = (subject, isLoaded) -> {};
+    private volatile ClusterUsers clusterUsers = ClusterUsers.UNSET;
+    private volatile Users users;
 
     private Security(SecuritySettings files, String name, Clock clock) throws IOException {
         this.files = files;
@@ -58,8 +69,16 @@ public final class Security implements AutoCloseable {
                 "certificates",
                 List.of(files.certificate(), files.key(), files.trust(), files.peerTrust()),
                 () -> Certificates.load(files, now()));
-        this.users = new FileReloader<>("users", List.of(files.users()), () -> Users.read(files.users()));
-        this.authenticator = new Authenticator(users::current, clock::monotonicNanos, name + "-passwords");
+        Path file = files.users();
+        this.fileUsers = new FileReloader<>(
+                "users", Stream.ofNullable(file).toList(), () -> file == null ? Users.NONE : Users.read(file));
+        this.users = fileUsers.current();
+        Path initial = files.initialUsers();
+        // While security is optional, anyone can act as a node and read the ring.
+        this.initialUsers = initial == null || files.isOptional()
+                ? ClusterUsers.UNSET
+                : Users.read(initial).encode();
+        this.authenticator = new Authenticator(this::users, usersLoaded, clock::monotonicNanos, name + "-passwords");
         this.insecureClients = new InsecureClients(clock::monotonicNanos);
         this.inboundHandshakes = new TlsHandshakeExecutor(name + "-handshakes");
         this.httpHandshakes = new TlsHandshakeExecutor(name + "-http-handshakes");
@@ -76,12 +95,11 @@ public final class Security implements AutoCloseable {
     public static Security open(SecuritySettings files, String name, Clock clock) throws IOException {
         Security security = new Security(files, name, clock);
         LOG.info(
-                "security is {}: {} users, a certificate that is valid until {}",
+                "security is {}: {} users in the file, a certificate that is valid until {}",
                 files.isOptional() ? "optional" : "on",
                 security.users().count(),
                 security.certificates.current().certificate().getNotAfter().toInstant());
         security.warnOfExpiry();
-        security.authenticator.warmUp();
         return security;
     }
 
@@ -92,7 +110,7 @@ public final class Security implements AutoCloseable {
     /**
      * Starts polling the files for changes.
      *
-     * @param onUsersChanged runs on the polling thread after each reload of the users file
+     * @param onUsersChanged runs after each change of the file's or the cluster's users; must not block
      */
     public void start(Runnable onUsersChanged) {
         usersChanged = onUsersChanged;
@@ -115,10 +133,11 @@ public final class Security implements AutoCloseable {
                         .toList());
     }
 
-    /** Calls a listener after each reload, with "certificates" or "users", and with whether the reload has succeeded. */
+    /** Calls a listener after each reload, with "certificates", "users" or "cluster users", and its success. */
     public void onReload(BiConsumer<String, Boolean> listener) {
         certificates.setListener(isLoaded -> listener.accept("certificates", isLoaded));
-        users.setListener(isLoaded -> listener.accept("users", isLoaded));
+        onReload = listener;
+        fileUsers.setListener(isLoaded -> listener.accept("users", isLoaded));
     }
 
     /** Checks the certificate and users files for changes once, without waiting for the next periodic check. */
@@ -130,8 +149,8 @@ public final class Security implements AutoCloseable {
         try {
             certificates.refresh();
             warnOfExpiry();
-            if (users.refresh()) {
-                usersChanged.run();
+            if (fileUsers.refresh()) {
+                mergeUsers();
             }
         } catch (RuntimeException e) {
             // An uncaught exception would cancel the periodic task.
@@ -261,11 +280,57 @@ public final class Security implements AutoCloseable {
 
     /** Returns the current users and their permissions. */
     public Users users() {
-        return users.current();
+        return users;
     }
 
-    public Path usersFile() {
-        return files.users();
+    /** Returns the users to copy into a cluster that has never had any, or {@link ClusterUsers#UNSET}. */
+    public ClusterUsers initialUsers() {
+        return initialUsers;
+    }
+
+    /** Applies the cluster's users to new logins and open connections. Call it from one thread. */
+    public void setClusterUsers(ClusterUsers current) {
+        if (!current.equals(clusterUsers)) {
+            clusterUsers = current;
+            mergeUsers();
+            onReload.accept("cluster users", true);
+        }
+        usersLoaded.complete(null);
+    }
+
+    private synchronized void mergeUsers() {
+        users = fileUsers.current().overriding(Users.decode(clusterUsers));
+        usersChanged.run();
+    }
+
+    /** Returns the function that applies a request to the cluster's users; see {@link UserChange}. */
+    public UnaryOperator<ClusterUsers> userChange(String kind, ObjectNode fields, @Nullable User requester) {
+        return new UserChange(kind, fields, fileUsers.current(), requester);
+    }
+
+    /** Returns the entries of the {@code file} and the {@code cluster}, with the kind of {@code login} for each hash. */
+    public Map<String, List<ObjectNode>> describeUsers() {
+        return Map.of("file", describe(fileUsers.current()), "cluster", describe(Users.decode(clusterUsers)));
+    }
+
+    private static List<ObjectNode> describe(Users source) {
+        return source.entries().values().stream()
+                .map(entry -> entry.put("login", entry.has("token") ? "token" : "password")
+                        .remove(Users.SECRETS))
+                .toList();
+    }
+
+    /**
+     * Hashes one password if any user has one, so that the JIT compiler optimizes that code before clients wait for it.
+     * Blocks for as long as a check takes.
+     *
+     * @param stored the ring in the data directory, or null
+     */
+    public void warmUp(@Nullable Ring stored) {
+        Users expected = users.overriding(Users.decode(stored == null ? initialUsers : stored.users()));
+        if (expected.all().stream().anyMatch(user -> user.secret() instanceof SecretHash.OfPassword)) {
+            boolean unused = expected.dummyHash().matches("warm-up");
+        }
     }
 
     /**
@@ -277,11 +342,11 @@ public final class Security implements AutoCloseable {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        users.load();
+                        fileUsers.load();
                     } catch (IOException e) {
                         return String.valueOf(e.getMessage());
                     }
-                    usersChanged.run();
+                    mergeUsers();
                     return "";
                 },
                 poller);

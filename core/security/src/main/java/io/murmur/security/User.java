@@ -46,6 +46,11 @@ public record User(
                 || has(permission, Database.of(cache).parent());
     }
 
+    /** Returns whether another version of a user has the same name and secret, so that a login remains valid. */
+    boolean hasSameLogin(User other) {
+        return name.equals(other.name()) && secret.equals(other.secret());
+    }
+
     private boolean has(Permission permission, String cache) {
         Set<Permission> granted = permissions.get(cache);
         return granted != null && (granted.contains(permission) || granted.contains(Permission.ADMIN));

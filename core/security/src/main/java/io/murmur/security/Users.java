@@ -2,10 +2,14 @@ package io.murmur.security;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.murmur.model.CacheSettings;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.protocol.WireCredentials;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,11 +25,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The parsed users file. Immutable. */
+/** The parsed users of a file, of the cluster, or of both. Immutable. */
 public final class Users {
 
     /** Rejects duplicate YAML keys, which would otherwise silently override each other. */
@@ -34,6 +40,14 @@ public final class Users {
                     .build())
             .build();
 
+    private static final JsonMapper JSON =
+            JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+
+    /** The fields of an entry that contain a hash. */
+    public static final Set<String> SECRETS = Set.of("password", "token");
+
+    static final Users NONE = of(List.of());
+
     private static final Set<String> KEYS = Set.of("name", "password", "token", "rights", "channels");
 
     private static final Map<String, Permission> PERMISSIONS = Arrays.stream(Permission.values())
@@ -41,6 +55,7 @@ public final class Users {
 
     private final Map<String, User> byName = new HashMap<>();
     private final Map<SecretHash, User> byToken = new HashMap<>();
+    private final Map<String, ObjectNode> entries = new TreeMap<>();
     private final SecretHash.OfPassword dummyHash;
 
     private Users(List<User> all) {
@@ -56,6 +71,57 @@ public final class Users {
      */
     static Users of(List<User> all) {
         return new Users(all);
+    }
+
+    /**
+     * Parses entries in the format of the users file.
+     *
+     * @throws IllegalArgumentException if an entry is invalid, or two have the same name or token
+     */
+    static Users parse(Iterable<? extends JsonNode> entries) {
+        List<User> all = new ArrayList<>();
+        entries.forEach(entry -> all.add(user(entry)));
+        Users users = of(all);
+        entries.forEach(entry -> users.entries.put(entry.path("name").asText(), entry.deepCopy()));
+        return users;
+    }
+
+    /** Parses the users of a ring, and fails like {@link #parse}. */
+    static Users decode(ClusterUsers users) {
+        try {
+            return parse(JSON.readTree(users.json()));
+        } catch (JacksonException e) {
+            // Omit the cause, which may quote a hash.
+            throw new IllegalArgumentException("the cluster's users are not valid JSON");
+        }
+    }
+
+    /** Returns the {@link #entries} for a ring, or throws an {@link IllegalArgumentException} if they are too large. */
+    ClusterUsers encode() {
+        try {
+            return new ClusterUsers(JSON.writeValueAsString(entries.values()));
+        } catch (JacksonException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns a modifiable copy of the entries that {@link #parse} has received, sorted by name. */
+    Map<String, ObjectNode> entries() {
+        Map<String, ObjectNode> copy = new TreeMap<>(entries);
+        copy.replaceAll((name, entry) -> entry.deepCopy());
+        return copy;
+    }
+
+    /** Returns these users, and each of the others whose name and token are not among them. */
+    Users overriding(Users others) {
+        List<User> all = new ArrayList<>(others.all());
+        all.removeIf(user -> byName.containsKey(user.name()) || byToken.containsKey(user.secret()));
+        all.addAll(byName.values());
+        return of(all);
+    }
+
+    Stream<User> administrators() {
+        return byName.values().stream().filter(user -> user.hasPermission(Permission.ADMIN, User.ANY_CACHE));
     }
 
     private void add(User user) {
@@ -104,9 +170,7 @@ public final class Users {
                 throw new IllegalArgumentException(
                         "the file must be a list of users, '- name: ...', and hold at least one");
             }
-            List<User> users = new ArrayList<>();
-            root.forEach(entry -> users.add(user(entry)));
-            return Users.of(users);
+            return parse(root);
         } catch (NoSuchFileException e) {
             throw new IOException(file + " cannot be read: there is no such file", e);
         } catch (JacksonException e) {

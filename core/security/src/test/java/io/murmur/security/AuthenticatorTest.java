@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +28,8 @@ class AuthenticatorTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private Users users = Users.of(List.of(ALICE, ROBOT));
-    private final Authenticator authenticator = new Authenticator(() -> users, nanos::get, "test");
+    private final Authenticator authenticator =
+            new Authenticator(() -> users, CompletableFuture.completedFuture(null), nanos::get, "test");
     private final BlockingQueue<Verdict> verdicts = new LinkedBlockingQueue<>();
 
     @AfterEach
@@ -63,6 +65,25 @@ class AuthenticatorTest {
         authenticator.check(alice("occupying"), "10.0.0.9", slow);
         begun.await();
         return end;
+    }
+
+    @Test
+    void onlyUnknownUsersWaitForClusterUsers() {
+        User local = new User("local", SecretHash.OfToken.of("1"), Map.of());
+        User shared = new User("shared", SecretHash.OfToken.of("2"), Map.of());
+        CompletableFuture<Void> loaded = new CompletableFuture<>();
+        List<Authenticator.Verdict> verdicts = new ArrayList<>();
+        users = Users.of(List.of(local));
+        try (Authenticator starting = new Authenticator(() -> users, loaded, nanos::get, "test")) {
+            starting.check(new WireCredentials.Token("2"), "host", verdicts::add);
+            starting.check(new WireCredentials.Token("1"), "host", verdicts::add);
+            users = Users.of(List.of(local, shared));
+            loaded.complete(null);
+        }
+        assertThat(verdicts)
+                .containsExactly(
+                        new Authenticator.Verdict.Authenticated(local),
+                        new Authenticator.Verdict.Authenticated(shared));
     }
 
     @Test

@@ -139,7 +139,8 @@ public final class SourceSettings {
             Set<String> missing = users(redis);
             missing.removeAll(users(murmur));
             if (!missing.isEmpty()) {
-                warnings.add("Murmur lacks the users " + missing + "; add those of applications to its users file");
+                warnings.add(
+                        "Murmur lacks the users " + missing + "; add those of applications with 'murmur user add'");
             }
         } catch (ErrorReplyException e) {
             warnings.add("ACL LIST is not permitted, so the users were not compared; they are not copied");

@@ -416,7 +416,7 @@ public final class ConfigurationReader {
         if (mode.equals("off")) {
             return null;
         }
-        String missing = Stream.of(Setting.TLS_CERTIFICATE, Setting.TLS_KEY, Setting.TLS_TRUST, Setting.USERS)
+        String missing = Stream.of(Setting.TLS_CERTIFICATE, Setting.TLS_KEY, Setting.TLS_TRUST)
                 .filter(setting -> raw(setting).isBlank())
                 .map(setting -> "'" + setting.key() + "'")
                 .collect(Collectors.joining(", "));
@@ -431,7 +431,8 @@ public final class ConfigurationReader {
                 path(Setting.TLS_KEY),
                 path(Setting.TLS_TRUST),
                 path(peerTrust),
-                path(Setting.USERS),
+                raw(Setting.USERS).isBlank() ? null : path(Setting.USERS),
+                raw(Setting.INITIAL_USERS).isBlank() ? null : path(Setting.INITIAL_USERS),
                 get(Setting.TLS_REQUIRE_CLIENT_CERTIFICATE, Setting::parseBoolean),
                 mode.equals("optional"));
     }

@@ -166,7 +166,7 @@ public enum Setting {
             "off",
             "on, optional or off; on requires TLS on all ports, certificates from nodes and credentials from clients;"
                     + " optional also accepts plaintext and anonymous clients, to switch without downtime; see the"
-                    + " tls settings and 'users'"),
+                    + " tls settings"),
     TLS_CERTIFICATE("tls.certificate", "", "PEM file with this node's certificate and any intermediate certificates"),
     TLS_KEY("tls.key", "", "PEM file with the certificate's unencrypted private key"),
     TLS_TRUST("tls.trust", "", "PEM file with the trusted CA certificates"),
@@ -182,7 +182,8 @@ public enum Setting {
     USERS(
             "users",
             "",
-            "YAML file with the users and their permissions on caches, keys and channels; './murmur user' creates entries"),
+            "YAML file with users of this node, which override the cluster's; './murmur user entry' prints an entry"),
+    INITIAL_USERS("initial-users", "", "users file that is copied into the cluster if that has never had users"),
     AUDIT_LOG(
             "audit.log",
             "",

@@ -143,7 +143,7 @@ public final class CacheAdmin {
         });
     }
 
-    private CompletableFuture<Void> setReplicas(Ring ring, RingChange change) {
+    private CompletableFuture<Ring> setReplicas(Ring ring, RingChange change) {
         return CompletableFuture.supplyAsync(() -> RingChangeRisks.ofPlacement(ring, change), loop)
                 .thenCompose(risks -> risks.isEmpty()
                         ? propose(callback -> engine.change(change, callback))
@@ -233,11 +233,12 @@ public final class CacheAdmin {
         }
     }
 
-    private CompletableFuture<Void> propose(CacheChange change) {
+    private CompletableFuture<Ring> propose(CacheChange change) {
         return propose(callback -> engine.change(change, callback));
     }
 
-    private CompletableFuture<Void> propose(Consumer<BiConsumer<@Nullable Ring, @Nullable String>> proposal) {
+    /** Runs one of the engine's proposals, and returns the resulting ring once the live nodes have it. */
+    public CompletableFuture<Ring> propose(Consumer<BiConsumer<@Nullable Ring, @Nullable String>> proposal) {
         CompletableFuture<Ring> agreed = new CompletableFuture<>();
         proposal.accept((ring, error) -> {
             if (ring == null) {
@@ -249,10 +250,10 @@ public final class CacheAdmin {
         return agreed.thenCompose(this::awaitPropagation);
     }
 
-    private CompletableFuture<Void> awaitPropagation(Ring ring) {
+    private CompletableFuture<Ring> awaitPropagation(Ring ring) {
         CompletableFuture<Void> propagated = new CompletableFuture<>();
         awaitAll(ring.epoch(), clock.monotonicNanos() + PROPAGATION_TIMEOUT.toNanos(), propagated);
-        return propagated;
+        return propagated.thenApply(ignored -> ring);
     }
 
     /** Polls until all live nodes have a ring of at least {@code epoch}, or the deadline has passed. */

@@ -3,6 +3,7 @@ package io.murmur.node.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Suppliers;
+import io.murmur.security.Users;
 import io.murmur.security.audit.Actor;
 import io.murmur.security.audit.AuditEvent;
 import io.murmur.security.audit.AuditLog;
@@ -69,12 +70,12 @@ final class HttpAudit {
         }
     }
 
-    /** Returns the fields of a request as {@code name=value} pairs. No endpoint takes a secret or a cache value. */
+    /** Returns the fields of a request as {@code name=value} pairs, except hashes. No endpoint takes a cache value. */
     private static String describe(JsonNode fields) {
         StringJoiner text = new StringJoiner(" ");
         for (Map.Entry<String, JsonNode> field : fields.properties()) {
             JsonNode value = field.getValue();
-            if (!field.getKey().equals("cache")) {
+            if (!field.getKey().equals("cache") && !Users.SECRETS.contains(field.getKey())) {
                 text.add(field.getKey() + "=" + (value.isTextual() ? value.asText() : value));
             }
         }

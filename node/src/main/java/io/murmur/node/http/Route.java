@@ -27,7 +27,7 @@ public record Route(
         KEY,
         /** Reads status. If security is on, requires the monitor permission. The endpoint hides key names. */
         READ,
-        /** Pauses the process to show its internals. If security is on, requires an administrator. */
+        /** Shows the users or the process's internals. If security is on, requires an administrator. */
         PROCESS,
         /** Exposes cache values. Always requires the token or an administrator. */
         VALUES,

@@ -2,11 +2,14 @@ package io.murmur.scenarios;
 
 import static io.murmur.scenarios.Mutations.onSent;
 
+import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Handshake;
@@ -128,6 +131,25 @@ final class MembershipMutants {
                     });
                 }
             });
+
+    /** A starting node counts any pong as a confirmation of its stored users, even from a node with a newer ring. */
+    static final Mutant CONFIRM_OUTDATED_USERS = new Mutant(
+            "ClusterUsersTest#restartedNodeNeverServesRemovedUser", onSent(GossipMessage.Pong.class, pong -> {
+                EndpointDigest real = pong.digest();
+                return new GossipMessage.Pong(
+                        pong.id(),
+                        new EndpointDigest(real.node(), real.generation(), real.heartbeat(), real.version(), 0));
+            }));
+
+    /** A ring whose last user was removed looks like one that has never had users. */
+    static final Mutant TREAT_NO_USERS_AS_UNSET = new Mutant(
+            "ClusterUsersTest#joiningNodeDoesNotRestoreInitialUsers",
+            onSent(
+                    RingMessage.Decided.class,
+                    decided -> decided.ring().users().json().equals("[]")
+                            ? new RingMessage.Decided(
+                                    decided.id(), decided.ring().withUsers(ClusterUsers.UNSET))
+                            : decided));
 
     private MembershipMutants() {}
 }

@@ -18,6 +18,7 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -318,6 +319,7 @@ final class Messages {
         Ring stable = new Ring(number(), partitions, replicas, members, owners);
         return inTransition(stable, nextExcept(RingChange.class, RingChange.TestOnly.class))
                 .withFenced(list(upTo(2), () -> next(Member.class)))
+                .withUsers(new ClusterUsers("[]"))
                 .withFixedSettings(Map.of("hint-window", caches.size() + "h"))
                 .withCaches(
                         List.copyOf(caches.values()),

@@ -64,6 +64,7 @@ public final class Ring {
     private final SortedMap<String, String> fixedSettings;
     private final List<Member> fenced;
     private final Set<NodeId> fencedIds;
+    private final ClusterUsers users;
 
     /**
      * Creates a ring without a transition, with voters chosen by {@link Voters}.
@@ -125,6 +126,7 @@ public final class Ring {
         this.fixedSettings = Collections.emptySortedMap();
         this.fenced = List.of();
         this.fencedIds = Set.of();
+        this.users = ClusterUsers.UNSET;
         checkOwners(this.owners, this.members, replicas);
         if (transition != null) {
             checkOwners(transition.owners(), transition.members(), nextReplicas());
@@ -142,7 +144,8 @@ public final class Ring {
             SortedMap<String, CacheSettings> caches,
             SortedSet<String> closed,
             SortedMap<String, String> fixedSettings,
-            List<Member> fenced) {
+            List<Member> fenced,
+            ClusterUsers users) {
         this.cluster = cluster;
         this.version = version;
         this.epoch = epoch;
@@ -159,13 +162,14 @@ public final class Ring {
         indexReplications();
         this.closed = Collections.unmodifiableSortedSet(closed);
         this.fixedSettings = Collections.unmodifiableSortedMap(fixedSettings);
+        this.users = users;
         this.fenced = List.copyOf(fenced);
         this.fencedIds = Set.copyOf(fenced.stream().map(Member::id).toList());
     }
 
     /** Returns a copy with the given cluster id. A newly constructed ring has {@link ClusterId#NONE}. */
     public Ring withCluster(ClusterId clusterId) {
-        return new Ring(this, epoch, clusterId, version, caches, closed, fixedSettings, fenced);
+        return new Ring(this, epoch, clusterId, version, caches, closed, fixedSettings, fenced, users);
     }
 
     /**
@@ -179,21 +183,27 @@ public final class Ring {
         if (!byName.keySet().containsAll(closedNames)) {
             throw new IllegalArgumentException("some closed caches are not defined: " + closedNames);
         }
-        return new Ring(this, epoch, cluster, version, byName, new TreeSet<>(closedNames), fixedSettings, fenced);
+        return new Ring(
+                this, epoch, cluster, version, byName, new TreeSet<>(closedNames), fixedSettings, fenced, users);
     }
 
     /** Returns a copy with the given {@link #version}. A newly constructed ring has the newest supported version. */
     public Ring withVersion(int clusterVersion) {
-        return new Ring(this, epoch, cluster, clusterVersion, caches, closed, fixedSettings, fenced);
+        return new Ring(this, epoch, cluster, clusterVersion, caches, closed, fixedSettings, fenced, users);
     }
 
     /** Returns a copy with the given {@link #fenced} nodes. */
     public Ring withFenced(List<Member> nodes) {
-        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, nodes);
+        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, nodes, users);
+    }
+
+    /** Returns a copy with the given {@link #users}. */
+    public Ring withUsers(ClusterUsers newUsers) {
+        return new Ring(this, epoch, cluster, version, caches, closed, fixedSettings, fenced, newUsers);
     }
 
     Ring withEpoch(long newEpoch) {
-        return new Ring(this, newEpoch, cluster, version, caches, closed, fixedSettings, fenced);
+        return new Ring(this, newEpoch, cluster, version, caches, closed, fixedSettings, fenced, users);
     }
 
     /** Returns a copy of the same epoch for a client that reaches the nodes at the addresses that {@code mapping} sets. */
@@ -214,17 +224,17 @@ public final class Ring {
                 voters,
                 ownershipEpoch,
                 mapped);
-        return new Ring(copy, epoch, cluster, version, caches, closed, fixedSettings, fenced);
+        return new Ring(copy, epoch, cluster, version, caches, closed, fixedSettings, fenced, users);
     }
 
     /** Returns a copy with the given {@link #fixedSettings}. */
     public Ring withFixedSettings(Map<String, String> settings) {
-        return new Ring(this, epoch, cluster, version, caches, closed, new TreeMap<>(settings), fenced);
+        return new Ring(this, epoch, cluster, version, caches, closed, new TreeMap<>(settings), fenced, users);
     }
 
     /**
      * Returns a ring of the next epoch with the same cluster id, version, partition count, replication factor, caches,
-     * fixed settings and fenced nodes.
+     * fixed settings, fenced nodes and users.
      */
     Ring next(
             Collection<Member> nextMembers,
@@ -252,7 +262,7 @@ public final class Ring {
                 nextVoters,
                 nextOwnershipEpochs,
                 nextTransition);
-        return new Ring(next, next.epoch, cluster, version, caches, closed, fixedSettings, fenced);
+        return new Ring(next, next.epoch, cluster, version, caches, closed, fixedSettings, fenced, users);
     }
 
     private static Map<NodeId, Member> index(List<Member> members, @Nullable Transition transition) {
@@ -448,6 +458,11 @@ public final class Ring {
         return fixedSettings;
     }
 
+    /** Returns the cluster's users. The ring that a client receives has none. */
+    public ClusterUsers users() {
+        return users;
+    }
+
     /** Returns the definitions of the cluster's caches, by name. */
     public SortedMap<String, CacheSettings> caches() {
         return caches;
@@ -620,6 +635,7 @@ public final class Ring {
                         && Objects.equals(transition, that.transition)
                         && caches.equals(that.caches)
                         && closed.equals(that.closed)
+                        && users.equals(that.users)
                         && fixedSettings.equals(that.fixedSettings));
     }
 

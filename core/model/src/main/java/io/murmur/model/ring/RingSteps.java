@@ -51,7 +51,7 @@ public final class RingSteps {
 
         private final boolean isRetryable;
 
-        Refused(String reason) {
+        public Refused(String reason) {
             this(reason, false);
         }
 

@@ -6,6 +6,7 @@ import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterId;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
@@ -73,6 +74,9 @@ public final class RingCodec {
         });
         out.writeCount(ring.fenced().size(), MAX_MEMBERS);
         ring.fenced().forEach(node -> writeMember(out, node));
+        if (ring.version() >= ClusterVersion.V6) {
+            out.writeText(ring.users().json(), ClusterUsers.MAX_BYTES);
+        }
     }
 
     /** Looks up a partition's owners. */
@@ -134,7 +138,10 @@ public final class RingCodec {
         for (int left = in.readCount(MAX_FIXED_SETTINGS); left > 0; left--) {
             fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));
         }
-        return ring.withFixedSettings(fixedSettings).withFenced(readFenced(in));
+        ring = ring.withFixedSettings(fixedSettings).withFenced(readFenced(in));
+        return version < ClusterVersion.V6
+                ? ring
+                : ring.withUsers(new ClusterUsers(in.readText(ClusterUsers.MAX_BYTES)));
     }
 
     private static List<Member> readFenced(WireReader in) {

@@ -15,9 +15,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +79,15 @@ public final class FileDisk implements Disk, AutoCloseable {
         isReadOnly = true;
     }
 
+    /** Returns the attributes of a new file that only its owner may access, if the file system supports that. */
+    public static FileAttribute<?>[] ownerOnly(Path file) {
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                }
+                : new FileAttribute<?>[0];
+    }
+
     private void requireWritable() throws IOException {
         if (isReadOnly) {
             throw new IOException("the node has stopped");
@@ -90,7 +102,10 @@ public final class FileDisk implements Disk, AutoCloseable {
         if (folder != null) {
             createDirectory(folder);
         }
-        return new FileAppender(FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), 0);
+        return new FileAppender(
+                FileChannel.open(
+                        path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ownerOnly(path)),
+                0);
     }
 
     @Override

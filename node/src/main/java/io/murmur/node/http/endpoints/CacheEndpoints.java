@@ -80,7 +80,7 @@ final class CacheEndpoints implements HttpEndpointGroup {
         responder.respondAsync(done.exceptionally(CacheEndpoints::errorResponse));
     }
 
-    private static Response errorResponse(Throwable failure) {
+    static Response errorResponse(Throwable failure) {
         CacheAdmin.Refused refused = CacheAdmin.Refused.of(failure);
         return Response.error(
                 refused.isUnknownCache() ? HttpResponseStatus.NOT_FOUND : HttpResponseStatus.CONFLICT,

@@ -12,6 +12,7 @@ public final class NodeEndpoints {
                 .add(new HealthEndpoints(node))
                 .add(new ClusterEndpoints(node))
                 .add(new CacheEndpoints(node))
+                .add(new UserEndpoints(node))
                 .add(new FeedEndpoints(node))
                 .add(new KeyEndpoint(node))
                 .add(new RepairEndpoints(node))

@@ -154,7 +154,7 @@ final class ConnectionAuth {
                 && (!session.isMonitor() || user.hasPermission(Permission.ADMIN, User.ANY_CACHE));
     }
 
-    /** Reloads the user after the users file has changed. Returns false if the user was removed or has a new secret. */
+    /** Reloads the user after the users have changed. Returns false if the user was removed or has a new secret. */
     boolean revalidate() {
         User before = session.user();
         if (before == null || server.security() == null) {

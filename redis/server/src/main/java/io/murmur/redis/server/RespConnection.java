@@ -658,7 +658,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     // ---- client identity and state
 
     /**
-     * Applies a changed users file: updates the permissions, or disconnects the client if its credentials are no longer
+     * Applies a change of the users: updates the permissions, or disconnects the client if its credentials are no longer
      * valid. Thread-safe.
      */
     void revalidateUser() {

@@ -413,7 +413,7 @@ public final class RespServer implements Clients {
         problemLog.log("Redis port: " + line);
     }
 
-    /** Applies a changed users file to all open connections. */
+    /** Applies a change of the users to all open connections. */
     public void usersChanged() {
         connections.values().forEach(RespConnection::revalidateUser);
     }

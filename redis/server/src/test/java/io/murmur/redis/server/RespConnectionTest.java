@@ -11,6 +11,7 @@ import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.fixtures.Await;
 import io.murmur.model.Slots;
+import io.murmur.model.ring.ClusterUsers;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
 import io.murmur.redis.monitor.SlowLog;
@@ -180,9 +181,12 @@ class RespConnectionTest {
                 trust,
                 trust,
                 Files.writeString(folder.resolve("users.yaml"), users),
+                null,
                 false,
                 false);
-        return Security.open(files, "a", new SystemClock());
+        Security opened = Security.open(files, "a", new SystemClock());
+        opened.setClusterUsers(ClusterUsers.UNSET);
+        return opened;
     }
 
     private void start(CommandCall call) {

@@ -271,13 +271,12 @@ public final class AclCommands implements CommandGroup {
         call.fail(
                 security == null
                         ? securityOffError()
-                        : "ERR users are defined in the file " + security.usersFile()
-                                + "; edit it on every node ('./murmur user NAME' prints an entry)");
+                        : "ERR ACL cannot change users; use 'murmur user add', 'change' or 'remove'");
     }
 
     private static String securityOffError() {
         return "ERR security is off, so only the unrestricted user 'default' exists; to add users, set"
-                + " 'security: on' and point the 'users' setting to a users file";
+                + " 'security: on' and run 'murmur user add'";
     }
 
     private Commands known(CommandCall call) {

@@ -1,0 +1,221 @@
+package io.murmur.cli.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cli.common.Subcommand;
+import io.murmur.protocol.WireCredentials;
+import io.murmur.security.SecretHash;
+import io.murmur.security.Users;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements the {@code murmur user} subcommands. They hash passwords and tokens before sending them. */
+@Command(
+        name = "user",
+        description = "List, add, change and remove the users of a cluster.",
+        subcommands = {
+            UserCommand.ListAll.class,
+            UserCommand.Add.class,
+            UserCommand.Change.class,
+            UserCommand.Remove.class,
+            UserCommand.Entry.class
+        },
+        footer = {"", "Example: ./murmur user add shop --right 'default=~shop:*' --channel '&shop.*'"})
+public final class UserCommand extends Subcommand.Group {
+
+    @Command(name = "list", description = "List the users of the cluster and of the node's users file.")
+    static final class ListAll extends Subcommand {
+        @Mixin
+        private AdminHttpClient node = new AdminHttpClient();
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            JsonNode users = node.get("/users");
+            TextTable table = new TextTable("user", "source", "login", "rights", "channels");
+            for (String source : List.of("file", "cluster")) {
+                for (JsonNode user : users.path(source)) {
+                    String name = user.path("name").asText();
+                    table.row(name, source, user.path("login").asText(), user.get("rights"), user.get("channels"));
+                }
+            }
+            table.print(out());
+            return 0;
+        }
+    }
+
+    @Command(
+            name = "add",
+            description = "Add a user to all nodes. Reads a password from the terminal or standard input.")
+    static final class Add extends Definition {
+        @Mixin
+        private AdminHttpClient node = new AdminHttpClient();
+
+        @Override
+        void run() throws IOException, InterruptedException {
+            submit(node, fields(true, true).put("change", "add"), "added", err());
+            token().ifPresent(out()::println);
+        }
+    }
+
+    @Command(name = "change", description = "Replace a user's rights, channels, password or token, and keep the rest.")
+    static final class Change extends Definition {
+        @Mixin
+        private AdminHttpClient node = new AdminHttpClient();
+
+        @Option(names = "--new-password", description = "read a new password from the terminal or standard input")
+        private boolean hasNewPassword;
+
+        @Override
+        void run() throws IOException, InterruptedException {
+            ObjectNode fields = fields(false, hasNewPassword);
+            if (fields.size() == 1 || (hasNewPassword && token().isPresent())) {
+                throw new IllegalArgumentException(
+                        "pass --right, --channel, or one of --new-password and --generate-token");
+            }
+            submit(node, fields.put("change", "change"), "changed", err());
+            token().ifPresent(out()::println);
+        }
+    }
+
+    @Command(name = "remove", description = "Remove a user from all nodes, and close the user's connections.")
+    static final class Remove extends Subcommand {
+        @Parameters(paramLabel = "NAME", description = "the user's name")
+        private String name = "";
+
+        @Mixin
+        private AdminHttpClient node = new AdminHttpClient();
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            submit(node, AdminHttpClient.changeRequest("remove").put("name", name), "removed", err());
+            return 0;
+        }
+    }
+
+    @Command(name = "entry", description = "Print an entry for a users file. Reads a password like 'add'.")
+    static final class Entry extends Definition {
+        @Override
+        void run() throws IOException {
+            // A JSON value is also valid YAML.
+            out().println(fields(true, true).properties().stream()
+                    .map(field -> field.getKey() + ": " + field.getValue())
+                    .collect(Collectors.joining("\n  ", "- ", "")));
+            token().ifPresent(token -> err().println("token (shown only once): " + token));
+        }
+    }
+
+    /** Sends a change, and reports its outcome. Standard output is reserved for a generated token. */
+    private static void submit(AdminHttpClient node, ObjectNode change, String outcome, PrintWriter err)
+            throws IOException, InterruptedException {
+        JsonNode unconfirmed = node.changeUser(change).path("unconfirmed");
+        err.println("user '" + change.path("name").asText() + "' was " + outcome);
+        unconfirmed.forEach(name ->
+                err.println("node '" + name.asText() + "' has not confirmed this, and applies it when it reconnects"));
+    }
+
+    /** A command with the options that define a user. */
+    abstract static class Definition extends Subcommand {
+        @Parameters(paramLabel = "NAME", description = "the user's name")
+        private String name = "";
+
+        @Option(names = "--generate-token", description = "use a new token instead of a password, and print it once")
+        private boolean generatesToken;
+
+        @Option(
+                names = "--right",
+                paramLabel = "CACHE=RIGHT",
+                description =
+                        "grant read, write, monitor, admin or a key rule (~PATTERN, %%R~PATTERN, %%W~PATTERN) on a"
+                                + " cache, or on * for all caches; repeatable (a new user's default: *=read)")
+        private List<String> rights = new ArrayList<>();
+
+        @Option(
+                names = "--channel",
+                paramLabel = "&PATTERN",
+                description = "allow the channels that match; repeatable (default: none with a key rule or with only"
+                        + " monitor, otherwise all)")
+        private List<String> channels = new ArrayList<>();
+
+        private @Nullable String token;
+
+        abstract void run() throws IOException, InterruptedException;
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            try {
+                run();
+                return 0;
+            } catch (IllegalArgumentException e) {
+                err().println("murmur user: " + e.getMessage());
+                return 2;
+            }
+        }
+
+        /** Returns the token that {@link #fields} has generated. */
+        Optional<String> token() {
+            return Optional.ofNullable(token);
+        }
+
+        /** Returns the options as the fields of an entry in the users file. Only a new user gets default rights. */
+        ObjectNode fields(boolean isNew, boolean readsPassword) throws IOException {
+            Map<String, List<String>> byCache = rightsByCache();
+            // Rejects an invalid rule before a password is read.
+            Users.user(Users.checkedName(name), SecretHash.OfToken.of(""), byCache, channels);
+            ObjectNode fields = AdminHttpClient.JSON.createObjectNode().put("name", name);
+            if (generatesToken) {
+                token = SecretHash.OfToken.newToken();
+                fields.put("token", SecretHash.OfToken.of(token).text());
+            } else if (readsPassword) {
+                fields.put(
+                        "password", SecretHash.OfPassword.create(readPassword()).text());
+            }
+            if (isNew || !rights.isEmpty()) {
+                fields.putPOJO("rights", byCache);
+            }
+            return channels.isEmpty() ? fields : fields.putPOJO("channels", channels);
+        }
+
+        private Map<String, List<String>> rightsByCache() {
+            Map<String, List<String>> byCache = new LinkedHashMap<>();
+            for (String right : rights.isEmpty() ? List.of("*=read") : rights) {
+                int equals = right.indexOf('=');
+                if (equals < 0) {
+                    throw new IllegalArgumentException(
+                            "--right needs a cache and a right, such as orders=read, but was '" + right + "'");
+                }
+                byCache.computeIfAbsent(right.substring(0, equals), cache -> new ArrayList<>())
+                        .add(right.substring(equals + 1));
+            }
+            return byCache;
+        }
+
+        /** Reads the new password. The launcher prompts for it on a terminal, and passes it as standard input. */
+        private String readPassword() throws IOException {
+            if (arguments().contains("--password-stdin")) {
+                throw new IllegalArgumentException("standard input has the new password; log in with --password-file");
+            }
+            String line = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+            if (line == null
+                    || line.isEmpty()
+                    || line.getBytes(StandardCharsets.UTF_8).length > WireCredentials.MAX_SECRET_BYTES) {
+                throw new IllegalArgumentException(
+                        "the password must be 1 to " + WireCredentials.MAX_SECRET_BYTES + " bytes long");
+            }
+            return line;
+        }
+    }
+}

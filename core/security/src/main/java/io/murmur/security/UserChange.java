@@ -1,0 +1,60 @@
+package io.murmur.security;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.model.ring.ClusterUsers;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds, changes or removes one of the cluster's users. Ring consensus applies it to the newest users, so its checks also
+ * hold for concurrent changes. {@link #apply} throws an {@link IllegalArgumentException} if a check fails.
+ *
+ * @param kind {@code add}, {@code change} or {@code remove}
+ * @param fields the name, and the fields to set in the format of the users file
+ * @param file the users in this node's file
+ * @param requester the administrator, or null for the holder of the node's HTTP token
+ */
+record UserChange(
+        String kind,
+        ObjectNode fields,
+        Users file,
+        @Nullable User requester) implements UnaryOperator<ClusterUsers> {
+
+    @Override
+    public ClusterUsers apply(ClusterUsers current) {
+        Users cluster = Users.decode(current);
+        Users before = file.overriding(cluster);
+        // A node that was cut off may have authenticated an administrator who had already been removed.
+        require(
+                requester == null || before.administrators().anyMatch(requester::hasSameLogin),
+                "you are no longer an administrator; log in as another user");
+        String name = Users.checkedName(fields.path("name").asText(""));
+        require(file.named(name) == null, "user '" + name + "' is in the users file; edit that file on every node");
+        Map<String, ObjectNode> entries = cluster.entries();
+        ObjectNode entry = entries.remove(name);
+        if (kind.equals("add")) {
+            require(entry == null, "user '" + name + "' already exists; use 'murmur user change'");
+            entries.put(name, fields);
+        } else if (entry == null) {
+            throw new IllegalArgumentException("there is no user '" + name + "'; see 'murmur user list'");
+        } else if (kind.equals("change")) {
+            if (Users.SECRETS.stream().anyMatch(fields::has)) {
+                entry.remove(Users.SECRETS);
+            }
+            entries.put(name, entry.setAll(fields));
+        }
+        Users next = Users.parse(entries.values());
+        require(
+                before.administrators().findAny().isEmpty()
+                        || file.overriding(next).administrators().findAny().isPresent(),
+                "user '" + name + "' is the last administrator; first add another with --right '*=admin'");
+        return next.encode();
+    }
+
+    private static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+}
