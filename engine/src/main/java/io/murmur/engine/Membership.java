@@ -149,7 +149,7 @@ public final class Membership {
 
     private static final Duration FOUNDING_INTERVAL = Duration.ofMillis(500);
 
-    private static final int MAX_CONCURRENT_BOOTSTRAPS = 2;
+    private static final int MAX_CONCURRENT_BOOTSTRAPS = 12;
 
     /** Limits the wait for handshakes, which clients could prolong forever. By default, it outlasts their timeout. */
     private static final int MAX_FOUNDING_DELAYS = 6;
@@ -480,7 +480,7 @@ public final class Membership {
                     return;
                 }
             } else if (!settings.joins()) {
-                listener.onWaiting("not a member of the ring: waiting for 'replace', because 'join' is false");
+                listener.onWaiting("not a member of the ring: waiting for 'ring replace', because 'join' is false");
                 return;
             }
             listener.onWaiting(

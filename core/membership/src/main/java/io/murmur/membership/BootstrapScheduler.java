@@ -21,6 +21,10 @@ import org.slf4j.LoggerFactory;
  * records the completion in the ring. Stops when the change completes or is aborted. After a restart it starts over,
  * which is safe because catch-ups are idempotent.
  *
+ * <p>A small partition spends its time waiting for round trips and fsyncs, and a large one for the rate limit. The
+ * concurrency therefore grows while partitions finish quickly, and drops to its minimum after a slow one, for which
+ * more concurrency would only take memory and load the sources.
+ *
  * <p>Use only on the control loop.
  */
 public final class BootstrapScheduler {
@@ -29,6 +33,8 @@ public final class BootstrapScheduler {
 
     private static final long MIN_PAUSE_MILLIS = 200;
     private static final long MAX_PAUSE_MILLIS = 10_000;
+    private static final int MIN_CONCURRENCY = 2;
+    private static final long SLOW_PARTITION_NANOS = 1_000_000_000;
 
     private final NodeId self;
     private final RingConsensus consensus;
@@ -36,13 +42,13 @@ public final class BootstrapScheduler {
     private final Clock clock;
     private final Timers timers;
     private final RandomGenerator random;
-    private final int concurrency;
+    private final int maxConcurrency;
     private @Nullable Round round;
 
     /**
      * Creates a scheduler, which is idle until {@link #start} is called.
      *
-     * @param concurrency maximum number of partitions fetched concurrently, at least 1
+     * @param maxConcurrency maximum number of partitions fetched concurrently, at least 2
      */
     public BootstrapScheduler(
             NodeId self,
@@ -51,14 +57,14 @@ public final class BootstrapScheduler {
             Clock clock,
             Timers timers,
             RandomGenerator random,
-            int concurrency) {
+            int maxConcurrency) {
         this.self = self;
         this.consensus = consensus;
         this.syncs = syncs;
         this.clock = clock;
         this.timers = timers;
         this.random = random;
-        this.concurrency = concurrency;
+        this.maxConcurrency = maxConcurrency;
     }
 
     /** Starts fetching the partitions that the current ring, or any later one, newly assigns to this node. */
@@ -103,6 +109,7 @@ public final class BootstrapScheduler {
         private final Deque<Integer> pending = new ArrayDeque<>();
         private final Map<Integer, Running> running = new LinkedHashMap<>();
         private final ConflictBackoff backoff = new ConflictBackoff(random, MIN_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+        private int concurrency = MIN_CONCURRENCY;
         private int done;
         private @Nullable String lastFailure;
         private boolean isCancelled;
@@ -138,6 +145,7 @@ public final class BootstrapScheduler {
 
         private final class Running {
             private final int partition;
+            private final long startedNanos = clock.monotonicNanos();
             private PartitionSyncs.Handle handle = () -> {};
             private boolean isWaiting;
 
@@ -151,6 +159,8 @@ public final class BootstrapScheduler {
                 }
                 if (failure == null) {
                     running.remove(partition);
+                    boolean wasSlow = clock.monotonicNanos() - startedNanos >= SLOW_PARTITION_NANOS;
+                    concurrency = wasSlow ? MIN_CONCURRENCY : Math.min(maxConcurrency, concurrency + 1);
                     done++;
                     if (10 * done / total > 10 * (done - 1) / total && done < total) {
                         LOG.info("{}: caught up on {} of {} partitions", self.abbreviated(), done, total);

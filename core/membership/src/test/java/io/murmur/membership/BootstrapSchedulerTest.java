@@ -30,9 +30,9 @@ class BootstrapSchedulerTest {
     private final Map<Integer, Consumer<@Nullable String>> running = new LinkedHashMap<>();
     private final List<Integer> startedPartitions = new ArrayList<>();
     private final List<Integer> cancelled = new ArrayList<>();
-    private BootstrapScheduler catchUp = start();
+    private BootstrapScheduler catchUp = start(2);
 
-    private BootstrapScheduler start() {
+    private BootstrapScheduler start(int maxConcurrency) {
         Clock clock = new Clock() {
             @Override
             public long monotonicNanos() {
@@ -45,7 +45,7 @@ class BootstrapSchedulerTest {
             }
         };
         BootstrapScheduler started = new BootstrapScheduler(
-                fixture.self, fixture.consensus, this::sync, clock, fixture.timers, fixture.random(), 2);
+                fixture.self, fixture.consensus, this::sync, clock, fixture.timers, fixture.random(), maxConcurrency);
         started.start();
         return started;
     }
@@ -96,6 +96,21 @@ class BootstrapSchedulerTest {
         assertThat(fixture.receivers(RingMessage.Prepare.class)).containsExactly(A);
         fixture.receive(A, new RingMessage.Decided(1, synced(JOINT)));
         assertThat(catchUp.progress()).isNull();
+    }
+
+    @Test
+    void raisesConcurrencyUntilAPartitionIsSlow() {
+        fixture.restart();
+        catchUp = start(3);
+        fixture.receive(A, new RingMessage.Decided(1, JOINT));
+
+        end(0, null);
+        assertThat(running).containsOnlyKeys(1, 2, 3);
+        end(1, null);
+        assertThat(running).containsOnlyKeys(2, 3, 4);
+        fixture.advance(1_000);
+        end(2, null);
+        assertThat(running).containsOnlyKeys(3, 4);
     }
 
     @Test
@@ -150,7 +165,7 @@ class BootstrapSchedulerTest {
         fixture.restart();
         startedPartitions.clear();
 
-        catchUp = start();
+        catchUp = start(2);
         endAll();
         fixture.runPending();
 
