@@ -222,7 +222,7 @@ public interface MurmurClient extends AutoCloseable {
      * <p>A new {@linkplain CacheOptions#replicas number of replicas} must be the only change, and needs all nodes to be
      * up. This method returns once the nodes have started to copy the data. {@link #describeCache} reports the new
      * number when they have finished. A number with which the cache would no longer tolerate the failure of a node,
-     * zone or region is rejected; an operator can set it with {@code murmur replicas --accept-risk}.
+     * zone or region is rejected; an operator can set it with {@code murmur ring replicas --accept-risk}.
      *
      * @throws IllegalArgumentException if the name is not a valid cache name
      * @throws MurmurException if the request fails, or takes more than 30 s
