@@ -95,11 +95,9 @@ public final class ExportCommand extends Subcommand {
         if (location != null) {
             BackupRepository backups = key.open(location);
             export(backups, backups.read(name), options);
-        } else if (name != null) {
-            throw new ParameterException(command(), "--backup needs --from");
-        } else if (key.isSet()) {
-            throw new ParameterException(command(), "--key-file needs --from; the exported file is never encrypted");
         } else {
+            checkUsage(name == null, "--backup needs --from");
+            checkUsage(!key.isSet(), "--key-file needs --from; the exported file is never encrypted");
             // Fail fast on a wrong name, before the long download.
             node.cache(cache);
             try (TempFolder folder = new TempFolder(tempDirectory, "murmur-export-")) {

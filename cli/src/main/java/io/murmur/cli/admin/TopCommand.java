@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Implements {@code murmur top}: shows the hot keys, the space, the slow requests and the queues of the cluster. */
 @Command(
@@ -71,15 +70,11 @@ public final class TopCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (rows < 1 || intervalSeconds < 1) {
-            throw new ParameterException(command(), "--rows and --interval must be at least 1");
-        }
-        if (!Key.isValidCache(cache)) {
-            throw new ParameterException(command(), "invalid cache name '" + cache + "'");
-        }
-        if (key == null && command().getParseResult().hasMatchedOption("--cache")) {
-            throw new ParameterException(command(), "--cache needs --key; the lists always cover all caches");
-        }
+        checkUsage(rows >= 1 && intervalSeconds >= 1, "--rows and --interval must be at least 1");
+        checkUsage(Key.isValidCache(cache), "invalid cache name '" + cache + "'");
+        checkUsage(
+                key != null || !command().getParseResult().hasMatchedOption("--cache"),
+                "--cache needs --key; the lists always cover all caches");
         JsonNode answer = key == null ? askAll() : node.get(KeyNames.href(cache, KeyNames.parse(key)));
         PrintWriter out = out();
         if (isJson) {

@@ -10,11 +10,15 @@ import java.util.Locale;
 /** Demo step that starts a fourth node after 20% of the requests and tracks its join. */
 final class NodeJoinStep {
 
+    /** During a ring change, each status takes the node several milliseconds. */
+    private static final long POLL_NANOS = 500_000_000;
+
     private final LocalCluster cluster;
     private final int newNode;
     private final DemoOutput report;
     private final int startAt;
     private long startedNanos;
+    private long polledNanos = System.nanoTime();
     private long joinedAfterMillis;
     private String ownership = "";
     private Stage stage = Stage.BEFORE;
@@ -55,7 +59,7 @@ final class NodeJoinStep {
                 }
             }
             case JOINING -> {
-                if (isMember()) {
+                if (System.nanoTime() - polledNanos > POLL_NANOS && isMember()) {
                     report.line("  %,10d requests: %s", done, summary());
                 }
             }
@@ -78,6 +82,7 @@ final class NodeJoinStep {
 
     private boolean isMember() throws IOException, InterruptedException {
         JsonNode page = cluster.getJson(newNode, "/cluster");
+        polledNanos = System.nanoTime();
         ClusterStatus status = page == null ? null : ApiJson.read(page, ClusterStatus.class);
         if (status != null && status.change() == null) {
             for (NodeStatus node : status.nodes()) {
