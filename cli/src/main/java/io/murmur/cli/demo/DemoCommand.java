@@ -10,6 +10,7 @@ import io.murmur.client.RequestOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -129,8 +130,10 @@ public final class DemoCommand extends Subcommand {
                 ? AccessTrace.zipf(requests == null ? ZIPF_REQUESTS : requests, objects, ZIPF_SEED)
                 : AccessTrace.read(traceFile, requests == null ? Integer.MAX_VALUE : requests);
         DemoOutput report = new DemoOutput(out(), Boolean.getBoolean(DemoOutput.TERMINAL_PROPERTY));
-        try (LocalCluster cluster =
-                new LocalCluster(data, basePort, FOUNDERS, NODES, LocalCluster.ONE_MACHINE_FLAGS, List.of())) {
+        List<String> flags = new ArrayList<>(LocalCluster.ONE_MACHINE_FLAGS);
+        // The replay does not use the Redis port, for which each node would load Lua and start a second JVM.
+        flags.add("--set=resp.enabled=" + keep);
+        try (LocalCluster cluster = new LocalCluster(data, basePort, FOUNDERS, NODES, flags, List.of())) {
             Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "stop-nodes"));
             report.line("Starting three nodes in three zones, with data in %s", data);
             cluster.startEmpty();
