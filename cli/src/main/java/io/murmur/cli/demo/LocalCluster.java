@@ -43,8 +43,8 @@ public class LocalCluster implements AutoCloseable {
     private static final int READY_SECONDS = 120;
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
-    /** A health check waits for every event loop, and a node that is catching up under load has a backlog. */
-    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(15);
+    /** For health checks and metrics, which are slow on a node that has just started or is catching up under load. */
+    private static final Duration BUSY_NODE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final int STOP_SECONDS = 20;
 
@@ -311,7 +311,7 @@ public class LocalCluster implements AutoCloseable {
 
     /** Returns whether the node is ready and reaches enough replicas to serve every key. */
     public boolean isReady(int node) throws IOException, InterruptedException {
-        HttpResponse<String> response = httpGet(node, "/health/cluster", HEALTH_TIMEOUT);
+        HttpResponse<String> response = httpGet(node, "/health/cluster", BUSY_NODE_TIMEOUT);
         return response != null && response.statusCode() == 200;
     }
 
@@ -323,7 +323,7 @@ public class LocalCluster implements AutoCloseable {
 
     /** Fetches an endpoint as text. Returns null if the node does not respond. */
     public @Nullable String getText(int node, String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = httpGet(node, path, QUERY_TIMEOUT);
+        HttpResponse<String> response = httpGet(node, path, BUSY_NODE_TIMEOUT);
         return response == null ? null : response.body();
     }
 
