@@ -323,7 +323,8 @@ public class LocalCluster implements AutoCloseable {
 
     /** Fetches an endpoint as text. Returns null if the node does not respond. */
     public @Nullable String getText(int node, String path) throws IOException, InterruptedException {
-        HttpResponse<String> response = httpGet(node, path, BUSY_NODE_TIMEOUT);
+        Duration timeout = path.equals("/metrics") ? BUSY_NODE_TIMEOUT : QUERY_TIMEOUT;
+        HttpResponse<String> response = httpGet(node, path, timeout);
         return response == null ? null : response.body();
     }
 
