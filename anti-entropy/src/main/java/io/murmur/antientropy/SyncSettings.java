@@ -45,21 +45,9 @@ public record SyncSettings(
         if (bytesPerSecond < 1) {
             throw new IllegalArgumentException("bytes per second must be at least 1: " + bytesPerSecond);
         }
-        if (pageBytes < 1 << 10 || pageBytes > 8 << 20) {
-            throw new IllegalArgumentException("page bytes must be 1 KiB to 8 MiB: " + pageBytes);
-        }
-        if (!isPositive(roundInterval) || !isPositive(purgeAfter)) {
+        if (!roundInterval.isPositive() || !purgeAfter.isPositive()) {
             throw new IllegalArgumentException(
                     "durations must be positive: roundInterval=" + roundInterval + ", purgeAfter=" + purgeAfter);
-        }
-        if (!isPositive(requestTimeout) || !isPositive(minBackoff) || maxBackoff.compareTo(minBackoff) < 0) {
-            throw new IllegalArgumentException(
-                    "durations must be positive, and the maximum backoff at least the minimum: requestTimeout="
-                            + requestTimeout + ", minBackoff=" + minBackoff + ", maxBackoff=" + maxBackoff);
-        }
-        if (maxServed < 1 || maxParked < 0) {
-            throw new IllegalArgumentException(
-                    "need maxServed >= 1, maxParked >= 0: maxServed=" + maxServed + ", maxParked=" + maxParked);
         }
     }
 
@@ -78,10 +66,6 @@ public record SyncSettings(
                 interval,
                 purge,
                 replicas);
-    }
-
-    private static boolean isPositive(Duration duration) {
-        return !duration.isNegative() && !duration.isZero();
     }
 
     /**

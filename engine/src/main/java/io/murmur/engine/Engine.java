@@ -35,6 +35,8 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.VersionMessage;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
@@ -65,9 +67,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.QuorumShard;
-import io.murmur.quorum.read.CountCall;
 import io.murmur.quorum.read.CountOutcome;
-import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.runtime.StoreThreads;
@@ -100,9 +100,6 @@ import org.slf4j.LoggerFactory;
 public final class Engine implements Receiver {
 
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
-
-    /** How often shutdown checks whether the requests in flight have completed. */
-    private static final Duration DRAIN_POLL_INTERVAL = Duration.ofMillis(5);
 
     /** How long an expired value stays on disk, beyond the clock drift, for requests in flight and expiry events. */
     private static final Duration EXPIRED_VALUE_RETENTION = Duration.ofSeconds(30);
@@ -336,45 +333,6 @@ public final class Engine implements Receiver {
         } else {
             membership.start(attributes);
         }
-    }
-
-    /**
-     * Shuts down gracefully: notifies the other nodes, waits for requests in flight, and stores hints for writes that
-     * replicas have not acknowledged.
-     *
-     * @param callback called when all disk writes have finished
-     */
-    public void stop(Runnable callback) {
-        control.run(() -> {
-            if (membership != null) {
-                membership.announceShutdown();
-            }
-            drain(callback);
-        });
-    }
-
-    private void drain(Runnable callback) {
-        EngineShard.queryAll(shards, shard -> {
-                    shard.sweeper().stop();
-                    return shard.quorum().pendingCalls();
-                })
-                .thenAcceptAsync(
-                        pending -> {
-                            if (pending.stream().allMatch(calls -> calls == 0)) {
-                                stopShards()
-                                        .thenRunAsync(
-                                                () -> {
-                                                    if (membership != null) {
-                                                        membership.stop();
-                                                    }
-                                                    callback.run();
-                                                },
-                                                control);
-                            } else {
-                                control.timers().after(DRAIN_POLL_INTERVAL, () -> drain(callback));
-                            }
-                        },
-                        control);
     }
 
     /** Stops the shards and stores hints for unacknowledged writes. The future completes when the hints are durable. */

@@ -19,6 +19,8 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.AtomicRequest;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.message.PeerCalls;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.operation.CommitCoordinator;
@@ -36,6 +38,7 @@ import io.murmur.engine.survey.ShardSurvey;
 import io.murmur.engine.survey.SurveyEnvironment;
 import io.murmur.handoff.HintEnvironment;
 import io.murmur.model.Clock;
+import io.murmur.model.FutureLists;
 import io.murmur.model.Invariants;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.ClientReply;
@@ -44,9 +47,7 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.read.CountCall;
 import io.murmur.quorum.read.CountOutcome;
-import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.LastChanges;
 import io.murmur.storage.ReplicaStore;
@@ -356,11 +357,8 @@ public final class EngineShard {
      * event loop that finishes last. Thread-safe.
      */
     public static <T> CompletableFuture<List<T>> queryAll(List<EngineShard> shards, Function<EngineShard, T> query) {
-        List<CompletableFuture<T>> results =
-                shards.stream().map(shard -> shard.query(query)).toList();
-        return CompletableFuture.allOf(results.toArray(new CompletableFuture<?>[0]))
-                .thenApply(
-                        ignored -> results.stream().map(CompletableFuture::join).toList());
+        return FutureLists.allAsList(
+                shards.stream().map(shard -> shard.query(query)).toList());
     }
 
     /** Returns the usage statistics of each cache, summed over all shards using {@link #queryAll}. Thread-safe. */
@@ -395,10 +393,6 @@ public final class EngineShard {
     /** Returns the sweeper. Use it only on this shard's thread. */
     public PageSweeper sweeper() {
         return sweeper;
-    }
-
-    Storage storage() {
-        return storage;
     }
 
     public SyncShard sync() {

@@ -2,6 +2,7 @@ package io.murmur.engine;
 
 import io.murmur.cache.size.KeyCount;
 import io.murmur.model.Clock;
+import io.murmur.model.FutureLists;
 import io.murmur.model.ring.Ring;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -70,13 +71,11 @@ final class KeyCountEstimator {
                                 shard.loop())
                         .thenCompose(counts -> counts))
                 .toList();
-        return CompletableFuture.allOf(perShard.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> {
-                    Map<String, KeyCount> all = new HashMap<>();
-                    perShard.forEach(shardCounts ->
-                            shardCounts.join().forEach((cache, count) -> all.merge(cache, count, KeyCount::plus)));
-                    all.values().removeIf(KeyCount.NONE::equals);
-                    return all;
-                });
+        return FutureLists.allAsList(perShard).thenApply(results -> {
+            Map<String, KeyCount> all = new HashMap<>();
+            results.forEach(counts -> counts.forEach((cache, count) -> all.merge(cache, count, KeyCount::plus)));
+            all.values().removeIf(KeyCount.NONE::equals);
+            return all;
+        });
     }
 }

@@ -29,16 +29,4 @@ public record FailureDetectorSettings(
 
     public static final FailureDetectorSettings DEFAULT =
             new FailureDetectorSettings(8, 1000, Duration.ofSeconds(3), Duration.ofSeconds(1), 3, 3, 6, 100, 32);
-
-    public FailureDetectorSettings {
-        if (phiThreshold <= 0 || window < 2 || helpers < 0 || probeRounds < 1 || unansweredRounds < 1) {
-            throw new IllegalArgumentException(
-                    "detection settings out of range: phi " + phiThreshold + ", window " + window
-                            + ", helpers " + helpers + ", probe rounds " + probeRounds + ", unanswered rounds "
-                            + unansweredRounds);
-        }
-        if (pingsPerRound < 1 || suspectsPerRound < 1) {
-            throw new IllegalArgumentException("pingsPerRound and suspectsPerRound must be at least 1");
-        }
-    }
 }

@@ -29,17 +29,4 @@ public record GossipSettings(
             Duration.ofSeconds(5),
             100,
             FailureDetectorSettings.DEFAULT);
-
-    public GossipSettings {
-        if (interval.toMillis() < 1) {
-            throw new IllegalArgumentException("the gossip interval must be at least 1 ms: " + interval);
-        }
-        if (loadUpdatesPerInterval < 1) {
-            throw new IllegalArgumentException(
-                    "load updates per interval must be at least 1: " + loadUpdatesPerInterval);
-        }
-        if (messageBytes < 1 << 10 || messageBytes > 1 << 20) {
-            throw new IllegalArgumentException("the gossip message size must be 1 KiB to 1 MiB: " + messageBytes);
-        }
-    }
 }

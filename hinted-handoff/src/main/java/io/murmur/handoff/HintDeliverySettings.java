@@ -27,32 +27,4 @@ public record HintDeliverySettings(
         Duration maxStartDelay,
         Duration minBackoff,
         Duration maxBackoff,
-        int maxAttempts) {
-
-    public HintDeliverySettings {
-        if (minBytesPerSecond < 1
-                || initialBytesPerSecond < minBytesPerSecond
-                || maxBytesPerSecond < initialBytesPerSecond) {
-            throw new IllegalArgumentException(
-                    "rates must satisfy 1 <= minimum <= initial <= maximum: minBytesPerSecond=" + minBytesPerSecond
-                            + ", initialBytesPerSecond=" + initialBytesPerSecond + ", maxBytesPerSecond="
-                            + maxBytesPerSecond);
-        }
-        if (maxBatchHints < 1 || maxBatchBytes < 1 || maxAttempts < 1) {
-            throw new IllegalArgumentException("batch limits and attempts must be at least 1: maxBatchHints="
-                    + maxBatchHints + ", maxBatchBytes=" + maxBatchBytes + ", maxAttempts=" + maxAttempts);
-        }
-        if (!isPositive(requestTimeout)
-                || maxStartDelay.isNegative()
-                || !isPositive(minBackoff)
-                || maxBackoff.compareTo(minBackoff) < 0) {
-            throw new IllegalArgumentException("durations must be positive, and the maximum backoff at least the"
-                    + " minimum: requestTimeout=" + requestTimeout + ", maxStartDelay=" + maxStartDelay
-                    + ", minBackoff=" + minBackoff + ", maxBackoff=" + maxBackoff);
-        }
-    }
-
-    private static boolean isPositive(Duration duration) {
-        return !duration.isNegative() && !duration.isZero();
-    }
-}
+        int maxAttempts) {}

@@ -1,6 +1,7 @@
 package io.murmur.handoff;
 
 import io.murmur.model.Cell;
+import io.murmur.model.Checksums;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.wire.CellCodec;
@@ -94,7 +95,7 @@ final class HintFormat {
         ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
         header.putLong(FILE_MAGIC).putLong(name.number());
         header.putLong(name.target().high()).putLong(name.target().low());
-        header.putInt(checksum(header.array(), 0, HEADER_BYTES - 4));
+        header.putInt(Checksums.crc32c(header.array(), 0, HEADER_BYTES - 4));
         return header.flip();
     }
 
@@ -172,11 +173,5 @@ final class HintFormat {
         Cell cell = CellCodec.readCell(in);
         in.expectEnd();
         return new Payload(key, cell, epoch, isRedirected);
-    }
-
-    private static int checksum(byte[] bytes, int from, int to) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, to - from);
-        return (int) crc.getValue();
     }
 }

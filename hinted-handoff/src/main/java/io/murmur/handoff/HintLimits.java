@@ -19,9 +19,5 @@ public record HintLimits(
             throw new IllegalArgumentException("limits must be at least 1: bytesPerTarget=" + bytesPerTarget
                     + ", totalBytes=" + totalBytes + ", indexBytes=" + indexBytes + ", pendingBytes=" + pendingBytes);
         }
-        if (!(freeDiskFloor >= 0 && freeDiskFloor < 1)) {
-            throw new IllegalArgumentException(
-                    "the free disk fraction must be at least 0 and less than 1: " + freeDiskFloor);
-        }
     }
 }

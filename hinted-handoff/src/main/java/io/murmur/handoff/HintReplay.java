@@ -82,7 +82,7 @@ final class HintReplay {
     private void file(HintFormat.Name name) throws IOException {
         byte[] bytes;
         try {
-            bytes = readAll(environment.disk(), name.text());
+            bytes = environment.disk().readAll(name.text());
         } catch (IOException e) {
             damaged(name, "cannot be read: " + e.getMessage());
             // A file that only failed to open, as with wrong permissions, may hold the only copy of a write.
@@ -225,20 +225,12 @@ final class HintReplay {
      */
     static @Nullable List<HintFormat.ParsedRecord> reread(Disk disk, String name, int from) {
         try {
-            return content(readAll(disk, name), Objects.requireNonNull(HintFormat.Name.parse(name))).hints().stream()
+            return content(disk.readAll(name), Objects.requireNonNull(HintFormat.Name.parse(name))).hints().stream()
                     .filter(hint -> hint.from() >= from)
                     .toList();
         } catch (IOException e) {
             LOG.error("hint file {} cannot be read: {}", name, e.toString());
             return e instanceof FileSystemException && !(e instanceof NoSuchFileException) ? null : List.of();
-        }
-    }
-
-    private static byte[] readAll(Disk disk, String name) throws IOException {
-        try (Disk.Source source = disk.open(name)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
-            source.read(0, bytes);
-            return bytes.array();
         }
     }
 }

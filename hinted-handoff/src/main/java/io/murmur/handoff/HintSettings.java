@@ -34,11 +34,6 @@ public record HintSettings(
         if (window.compareTo(delivery.requestTimeout()) <= 0) {
             throw new IllegalArgumentException("the hint window must exceed the request timeout: " + window);
         }
-        if (segmentBytes < 1 || liveTargetHintsPerSecond < 0 || liveTargetBytesPerSecond < 0) {
-            throw new IllegalArgumentException("invalid segment size or live-target rate limits: segmentBytes="
-                    + segmentBytes + ", liveTargetHintsPerSecond=" + liveTargetHintsPerSecond
-                    + ", liveTargetBytesPerSecond=" + liveTargetBytesPerSecond);
-        }
     }
 
     /** Returns a copy with the given hint window. */

@@ -8,8 +8,4 @@ public record HintStatistics(Counters<HintCounter> counters, Counters<DropReason
     public long get(HintCounter counter) {
         return counters.get(counter);
     }
-
-    public long dropped(DropReason reason) {
-        return drops.get(reason);
-    }
 }

@@ -212,7 +212,8 @@ class HintShardTest {
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), another)).isFalse();
 
         assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(1)));
-        assertThat(cluster.shard().statistics().dropped(DropReason.AMBIGUOUS)).isEqualTo(1);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.AMBIGUOUS))
+                .isEqualTo(1);
     }
 
     // ---- durability
@@ -516,7 +517,7 @@ class HintShardTest {
         cluster.awaitEmptyQueue();
 
         assertThat(cluster.cellsOn(Rings.D)).hasSize(37);
-        assertThat(cluster.shard().statistics().dropped(DropReason.REFUSED)).isEqualTo(3);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.REFUSED)).isEqualTo(3);
         assertThat(cluster.arrivedAt(Rings.D)).hasSize(37 + 3 * HintWorld.DELIVERY.maxAttempts());
         assertThat(cluster.shard().partitionsToRepair()).isEqualTo(partitionsOf(rejected));
     }
@@ -560,7 +561,7 @@ class HintShardTest {
 
         assertThat(cluster.cellsOn(Rings.D)).containsOnlyKeys(Rings.key(2));
         assertThat(cluster.repairRequests).containsExactly(Rings.partition(Rings.key(1)));
-        assertThat(cluster.shard().statistics().dropped(DropReason.EXPIRED)).isEqualTo(1);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.EXPIRED)).isEqualTo(1);
     }
 
     @Test
@@ -569,11 +570,11 @@ class HintShardTest {
         for (int i = 0; i < 5_000; i += 500) {
             storeMany(Rings.D, i, 500);
         }
-        cluster.await(() -> cluster.shard().statistics().dropped(DropReason.EXPIRED) >= 1_000, HintWorld.WINDOW);
+        cluster.await(() -> cluster.shard().statistics().drops().get(DropReason.EXPIRED) >= 1_000, HintWorld.WINDOW);
         // Stop before the next expiry check, which is one second later.
         cluster.world.run(Duration.ofMillis(300));
 
-        assertThat(cluster.shard().statistics().dropped(DropReason.EXPIRED)).isEqualTo(5_000);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.EXPIRED)).isEqualTo(5_000);
         assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isZero();
     }
 
@@ -612,7 +613,7 @@ class HintShardTest {
                 .hasSizeGreaterThan(100)
                 .allSatisfy(one -> assertThat(one.wallMillis())
                         .isLessThan(one.write().cell().version().wallMillis() + HintWorld.WINDOW.toMillis()));
-        assertThat(cluster.shard().statistics().dropped(DropReason.EXPIRED)).isEqualTo(60);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.EXPIRED)).isEqualTo(60);
     }
 
     @Test
@@ -634,7 +635,7 @@ class HintShardTest {
         cluster.world.run(HintWorld.WINDOW);
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(2), cluster.newCell()))
                 .isFalse();
-        assertThat(cluster.shard().statistics().dropped(DropReason.AWAY_TOO_LONG))
+        assertThat(cluster.shard().statistics().drops().get(DropReason.AWAY_TOO_LONG))
                 .isEqualTo(1);
         cluster.world.start(Rings.D);
         cluster.world.run(Duration.ofSeconds(2));
@@ -665,7 +666,7 @@ class HintShardTest {
         assertThat(cluster.shard().partitionsToRepair()).isEqualTo(partitionsOf(rejected));
         assertThat(new HashSet<>(cluster.repairRequests)).isEqualTo(partitionsOf(rejected));
         assertThat(cluster.shard().statistics().get(HintCounter.DISK_BYTES)).isLessThanOrEqualTo(10_000);
-        assertThat(cluster.shard().statistics().dropped(DropReason.TARGET_IS_FULL))
+        assertThat(cluster.shard().statistics().drops().get(DropReason.TARGET_IS_FULL))
                 .isEqualTo(rejected.size());
         assertThat(cluster.storeAndWait(Rings.C, Rings.key(1), cluster.newCell()))
                 .isTrue();
@@ -682,7 +683,8 @@ class HintShardTest {
             cluster.storeAndWait(i % 2 == 0 ? Rings.D : Rings.C, Rings.key(i), cluster.newCell());
         }
 
-        assertThat(cluster.shard().statistics().dropped(DropReason.ALL_IS_FULL)).isPositive();
+        assertThat(cluster.shard().statistics().drops().get(DropReason.ALL_IS_FULL))
+                .isPositive();
         assertThat(cluster.shard().statistics().get(HintCounter.DISK_BYTES)).isBetween(14_000L, 15_000L);
     }
 
@@ -697,13 +699,15 @@ class HintShardTest {
             acks.add(cluster.store(Rings.D, Rings.key(i), cluster.newCell()));
         }
         cluster.await(() -> acks.stream().allMatch(one -> one.isStored != null));
-        assertThat(cluster.shard().statistics().dropped(DropReason.OVERLOADED)).isGreaterThan(50);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.OVERLOADED))
+                .isGreaterThan(50);
         for (int i = 100; i < 200; i++) {
             cluster.storeAndWait(Rings.D, Rings.key(i), cluster.newCell());
         }
 
         assertThat(cluster.shard().statistics().get(HintCounter.QUEUED)).isLessThan(30);
-        assertThat(cluster.shard().statistics().dropped(DropReason.ALL_IS_FULL)).isGreaterThan(50);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.ALL_IS_FULL))
+                .isGreaterThan(50);
     }
 
     @Test
@@ -735,7 +739,7 @@ class HintShardTest {
         assertThat(cluster.storeAndWait(Rings.D, Rings.key(1), cluster.newCell(Duration.ZERO, 100_000)))
                 .isFalse();
 
-        assertThat(cluster.shard().statistics().dropped(DropReason.TARGET_IS_ALIVE))
+        assertThat(cluster.shard().statistics().drops().get(DropReason.TARGET_IS_ALIVE))
                 .isEqualTo(1);
         assertThat(cluster.shard().partitionsToRepair()).hasSize(1);
     }
@@ -748,7 +752,7 @@ class HintShardTest {
         }
 
         assertThat(stored).isBetween(20, 60);
-        assertThat(cluster.shard().statistics().dropped(DropReason.TARGET_IS_ALIVE))
+        assertThat(cluster.shard().statistics().drops().get(DropReason.TARGET_IS_ALIVE))
                 .isEqualTo(200 - stored);
     }
 
@@ -917,7 +921,7 @@ class HintShardTest {
         cluster.awaitEmptyQueue();
 
         assertThat(cluster.cellsOn(Rings.D)).hasSize(9);
-        assertThat(cluster.shard().statistics().dropped(DropReason.DAMAGED)).isEqualTo(1);
+        assertThat(cluster.shard().statistics().drops().get(DropReason.DAMAGED)).isEqualTo(1);
         assertThat(cluster.repairRequests).hasSize(1);
     }
 

@@ -16,7 +16,6 @@ import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.RejoinPolicy;
-import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.identity.NodeIdFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -103,11 +102,7 @@ final class Rejoin {
         deleteArchive();
         // This copy marks the archive as started, so it must be durable before any file moves.
         String ringCopy = PARTIAL_ARCHIVE + "/" + RING;
-        disk.delete(ringCopy);
-        try (Disk.Appender file = disk.create(ringCopy)) {
-            file.append(ByteBuffer.wrap(DiskFiles.readAll(disk, RING)));
-            file.sync();
-        }
+        disk.writeAll(ringCopy, ByteBuffer.wrap(disk.readAll(RING)));
         for (String name : Iterables.concat(FOLDERS, disk.list("ring"))) {
             if (!name.equals(RING) && Files.exists(configuration.data().resolve(name))) {
                 disk.rename(name, PARTIAL_ARCHIVE + "/" + name);

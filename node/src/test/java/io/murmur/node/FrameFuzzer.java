@@ -129,7 +129,9 @@ final class FrameFuzzer {
                         new AtomicOperation.CompareAndSet(
                                 TypedValue.string(new byte[] {1}), TypedValue.string(new byte[] {2}), 0),
                         true,
-                        new IdempotencyKey(version, 0, true)),
+                        new IdempotencyKey(version, 0, true),
+                        List.of(),
+                        Consistency.SERIAL),
                 new ClientReply.One(
                         24, 1, new ClientReply.Changed(false, TypedValue.string(new byte[] {1, 2}), version)),
                 new ClientReply.One(7, 1, new ClientReply.Written(version, 1, 2, 0)),
@@ -147,7 +149,14 @@ final class FrameFuzzer {
                 new PeerReply.HintStored(20, 1),
                 new PeerRequest.Prepare(21, 1, deadline, key, version, version),
                 new PeerRequest.Accept(
-                        22, 1, deadline, key, live, List.of(new PeerReply.ProposalRecord(version, version)), version),
+                        22,
+                        1,
+                        deadline,
+                        key,
+                        live,
+                        List.of(new PeerReply.ProposalRecord(version, version)),
+                        version,
+                        null),
                 new PeerRequest.Accept(
                         22,
                         1,
@@ -164,7 +173,7 @@ final class FrameFuzzer {
                 new PeerReply.DigestReply(16, 1, new Digest(version, 17)),
                 new CompareDigests(
                         28, 1, deadline, List.of(new CompareDigests.Read(29, 1, key, true, Digest.of(live)))),
-                new DigestsCompared(28, 1, 1, 2),
+                new DigestsCompared(28, 1, 1, 2, null),
                 new ForwardedOperation(32, 1, deadline, key, live, new IdempotencyKey(version, 0, false, 1)),
                 new ForwardedOperation(33, 1, deadline, key, null, null),
                 new PeerRequest.Accept(

@@ -9,6 +9,7 @@ import io.murmur.client.MurmurClient;
 import io.murmur.datatypes.collection.FieldChange;
 import io.murmur.fixtures.Await;
 import io.murmur.fixtures.RespClient;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -405,8 +406,18 @@ class KeyEventsTest {
             try (RawConnection connection = RawConnection.connectAsClient(cluster.port(node));
                     RespClient marker = client(node)) {
                 for (ClientRequest write : List.of(
-                        new ClientRequest.Put(1, 1, deadline, key, value, 60_000, null, false, false, origin),
-                        new ClientRequest.AtomicUpdate(2, 1, deadline, Key.of(cacheName, "n"), create, false, origin),
+                        new ClientRequest.Put(
+                                1, 1, deadline, key, value, 60_000, null, false, false, origin, List.of()),
+                        new ClientRequest.AtomicUpdate(
+                                2,
+                                1,
+                                deadline,
+                                Key.of(cacheName, "n"),
+                                create,
+                                false,
+                                origin,
+                                List.of(),
+                                Consistency.SERIAL),
                         // The first attempt succeeds for one key only.
                         new ClientRequest.DeleteAll(
                                 3, 1, deadline, batch.subList(isFirst ? 1 : 0, 2), null, false, origin))) {
@@ -423,7 +434,8 @@ class KeyEventsTest {
         IdempotencyKey collision = new IdempotencyKey(version, start, false);
         TypedValue other = TypedValue.string(new byte[] {2});
         try (RawConnection connection = RawConnection.connectAsClient(cluster.port("a"))) {
-            connection.send(new ClientRequest.Put(1, 1, deadline, key, other, 0, null, false, false, collision));
+            connection.send(
+                    new ClientRequest.Put(1, 1, deadline, key, other, 0, null, false, false, collision, List.of()));
             assertThat(connection.receive()).asString().doesNotContain("Failed");
         }
         writer.run("PUBLISH end end");

@@ -468,7 +468,8 @@ public class ShardTestBench {
                 Consistency.QUORUM,
                 false,
                 false,
-                origin));
+                origin,
+                List.of()));
     }
 
     /** Returns the value of the last proposal that was sent to node 2. */
@@ -488,7 +489,8 @@ public class ShardTestBench {
                 level,
                 true,
                 false,
-                null));
+                null,
+                List.of()));
     }
 
     public void putTraced(String value, @Nullable Consistency level, boolean sloppy) {
@@ -502,7 +504,8 @@ public class ShardTestBench {
                 level,
                 sloppy,
                 true,
-                null));
+                null,
+                List.of()));
     }
 
     public void getTraced(@Nullable Consistency level) {

@@ -64,12 +64,13 @@ final class BenchmarkStore {
                 defaults.maxLogSegments(),
                 defaults.syncInterval(),
                 defaults.maxPendingBytes(),
-                0);
+                0,
+                StoreSettings.DEFAULT_PURGE_INTERVAL);
         Timers timers = (delay, task) -> {
             ScheduledFuture<?> timer = shard.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
             return () -> timer.cancel(false);
         };
-        StoreThreads threads = new StoreThreads(log, background, List.of(shard), timers);
+        StoreThreads threads = new StoreThreads(log, background, background, List.of(shard), timers);
         store = ReplicaStore.open(settings, disk, clock, threads, (reason, cause) -> {
             throw new IllegalStateException(reason, cause);
         });

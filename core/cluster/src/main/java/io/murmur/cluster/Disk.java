@@ -38,6 +38,24 @@ public interface Disk {
     /** Opens an existing file for reading. */
     Source open(String name) throws IOException;
 
+    /** Writes a whole file and fsyncs it, but not its directory. Deletes an existing file first, which is not atomic. */
+    default void writeAll(String name, ByteBuffer content) throws IOException {
+        delete(name);
+        try (Appender file = create(name)) {
+            file.append(content);
+            file.sync();
+        }
+    }
+
+    /** Reads a whole file. */
+    default byte[] readAll(String name) throws IOException {
+        try (Source source = open(name)) {
+            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
+            source.read(0, bytes);
+            return bytes.array();
+        }
+    }
+
     /**
      * Returns the sorted names of a directory's files, prefixed with the directory, or an empty list if it does not
      * exist.

@@ -3,13 +3,13 @@ package io.murmur.membership;
 import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
+import io.murmur.model.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,7 @@ public final class DiskRingStore implements RingStore {
         int combined = 0;
         for (String name : VOTES) {
             byte[] content = load(name);
-            combined = 31 * combined + (content == null ? 0 : checksum(content));
+            combined = 31 * combined + (content == null ? 0 : Checksums.crc32c(content));
         }
         return combined;
     }
@@ -110,13 +110,9 @@ public final class DiskRingStore implements RingStore {
 
     private void replace(String name, byte[] content) throws IOException {
         String temporary = name + ".tmp";
-        disk.delete(temporary);
-        try (Disk.Appender file = disk.create(temporary)) {
-            ByteBuffer bytes = ByteBuffer.allocate(CHECKSUM_BYTES + content.length);
-            bytes.putInt(checksum(content)).put(content).flip();
-            file.append(bytes);
-            file.sync();
-        }
+        ByteBuffer bytes = ByteBuffer.allocate(CHECKSUM_BYTES + content.length);
+        bytes.putInt(Checksums.crc32c(content)).put(content).flip();
+        disk.writeAll(temporary, bytes);
         disk.rename(temporary, name);
         disk.syncFolder(FOLDER);
     }
@@ -127,27 +123,16 @@ public final class DiskRingStore implements RingStore {
         if (!disk.list(FOLDER).contains(file)) {
             return null;
         }
-        ByteBuffer bytes;
-        try (Disk.Source source = disk.open(file)) {
-            bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
-            source.read(0, bytes);
-        }
-        bytes.flip();
+        ByteBuffer bytes = ByteBuffer.wrap(disk.readAll(file));
         if (bytes.remaining() < CHECKSUM_BYTES) {
             throw RingFiles.damaged(name, "too short");
         }
         int expected = bytes.getInt();
         byte[] content = new byte[bytes.remaining()];
         bytes.get(content);
-        if (checksum(content) != expected) {
+        if (Checksums.crc32c(content) != expected) {
             throw RingFiles.damaged(name, "wrong checksum");
         }
         return content;
-    }
-
-    private static int checksum(byte[] content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content);
-        return (int) crc.getValue();
     }
 }

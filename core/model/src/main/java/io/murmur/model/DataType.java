@@ -47,11 +47,6 @@ public enum DataType {
         return redisName;
     }
 
-    /** Returns the name for error messages, with its article. */
-    public String description() {
-        return description;
-    }
-
     /** Returns the error message for an operation that needs this type, and has found a value of another one. */
     public String mismatch(TypedValue found) {
         return "the key holds " + of(found).description + ", not " + description

@@ -4,7 +4,6 @@ import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,9 +244,7 @@ public final class TypedValue implements Comparable<TypedValue> {
         if (isCompressed()) {
             return Compression.checksum(stored);
         }
-        CRC32C crc = new CRC32C();
-        crc.update(stored, 0, stored.length);
-        return (int) crc.getValue();
+        return Checksums.crc32c(stored);
     }
 
     /** Returns the code of this value's kind in messages and files. */

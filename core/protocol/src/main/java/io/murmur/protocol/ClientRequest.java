@@ -196,21 +196,6 @@ public sealed interface ClientRequest extends Message.Request {
             List<TagGeneration> tags)
             implements OneKey {
 
-        /** Creates a request without tags. */
-        public Put(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                Key key,
-                TypedValue value,
-                long timeToLiveMillis,
-                @Nullable Consistency level,
-                boolean sloppy,
-                boolean traced,
-                @Nullable IdempotencyKey origin) {
-            this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, sloppy, traced, origin, List.of());
-        }
-
         /** Creates an untraced write with a strict quorum. */
         public Put(
                 long id,
@@ -220,7 +205,7 @@ public sealed interface ClientRequest extends Message.Request {
                 TypedValue value,
                 long timeToLiveMillis,
                 @Nullable Consistency level) {
-            this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, false, false, null);
+            this(id, epoch, deadlineNanos, key, value, timeToLiveMillis, level, false, false, null, List.of());
         }
     }
 
@@ -403,21 +388,9 @@ public sealed interface ClientRequest extends Message.Request {
             }
         }
 
-        /** Creates a request without tags. */
-        public AtomicUpdate(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                Key key,
-                AtomicOperation operation,
-                boolean traced,
-                @Nullable IdempotencyKey origin) {
-            this(id, epoch, deadlineNanos, key, operation, traced, origin, List.of(), Consistency.SERIAL);
-        }
-
         /** Creates an untraced request that must not be retried. */
         public AtomicUpdate(long id, long epoch, long deadlineNanos, Key key, AtomicOperation operation) {
-            this(id, epoch, deadlineNanos, key, operation, false, null);
+            this(id, epoch, deadlineNanos, key, operation, false, null, List.of(), Consistency.SERIAL);
         }
 
         @Override

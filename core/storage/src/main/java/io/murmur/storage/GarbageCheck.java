@@ -7,7 +7,6 @@ import io.murmur.storage.runtime.StoreThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Periodically checks the SSTables for {@link Garbage}, so that even an idle node frees disk space. First flushes the
@@ -48,23 +47,16 @@ final class GarbageCheck {
         if (jobs.isClosing()) {
             return;
         }
-        AtomicInteger pendingShards = new AtomicInteger(shards.size());
-        Runnable onShardDone = () -> {
-            if (pendingShards.decrementAndGet() == 0) {
-                compactions.checkGarbage();
-            }
-        };
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(index, () -> {
-                if (garbage.isWorthFlushing(shard::unflushedCell, shards.size())) {
-                    shard.flushOlderThan(Long.MAX_VALUE, onShardDone);
-                } else {
-                    onShardDone.run();
-                }
-            });
-        }
+        threads.runOnEachShard(shards, this::flushIfWorthwhile, compactions::checkGarbage);
         isScheduled.set(false);
         schedule();
+    }
+
+    private void flushIfWorthwhile(ShardStore shard, Runnable callback) {
+        if (garbage.isWorthFlushing(shard::unflushedCell, shards.size())) {
+            shard.flushOlderThan(Long.MAX_VALUE, callback);
+        } else {
+            callback.run();
+        }
     }
 }

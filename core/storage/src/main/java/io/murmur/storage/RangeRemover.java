@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -83,7 +81,8 @@ public final class RangeRemover {
      * @param callback receives the ranges, or none if an SSTable could not be read
      */
     public void findStored(Function<String, List<CacheRange>> candidates, Consumer<List<CacheRange>> callback) {
-        onEachShard(
+        threads.runOnEachShard(
+                shards,
                 (shard, done) -> shard.flushOlderThan(Long.MAX_VALUE, done),
                 () -> inBackground(
                         () -> callback.accept(tables.findStored(candidates)), () -> callback.accept(List.of())));
@@ -100,11 +99,14 @@ public final class RangeRemover {
         RangeRemoval removal = new RangeRemoval(ranges, tables, space, purge);
         Runnable end = () -> {
             if (removal.stop()) {
-                onEachShard(
-                        (shard, done) -> shard.endRemoval(removal, done), () -> callback.accept(removal.freedBytes()));
+                threads.runOnEachShard(
+                        shards,
+                        (shard, done) -> shard.endRemoval(removal, done),
+                        () -> callback.accept(removal.freedBytes()));
             }
         };
-        onEachShard(
+        threads.runOnEachShard(
+                shards,
                 (shard, done) -> shard.startRemoval(removal, done),
                 () -> purgeCycle.runNow(() -> rewrite(removal, end)));
         return end;
@@ -155,19 +157,5 @@ public final class RangeRemover {
                 jobs.finish();
             }
         });
-    }
-
-    private void onEachShard(BiConsumer<ShardStore, Runnable> task, Runnable callback) {
-        AtomicInteger pending = new AtomicInteger(shards.size());
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(
-                    index,
-                    () -> task.accept(shard, () -> {
-                        if (pending.decrementAndGet() == 0) {
-                            callback.run();
-                        }
-                    }));
-        }
     }
 }

@@ -39,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -328,17 +327,10 @@ public final class ReplicaStore implements AutoCloseable {
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<List<SavedFile>> saved = new CompletableFuture<>();
-        AtomicInteger pendingShards = new AtomicInteger(shards.size());
-        for (int index = 0; index < shards.size(); index++) {
-            ShardStore shard = shards.get(index);
-            threads.runOnShard(
-                    index,
-                    () -> shard.flushOlderThan(Long.MAX_VALUE, () -> {
-                        if (pendingShards.decrementAndGet() == 0) {
-                            threads.background().execute(() -> link(folder, saved));
-                        }
-                    }));
-        }
+        threads.runOnEachShard(
+                shards,
+                (shard, done) -> shard.flushOlderThan(Long.MAX_VALUE, done),
+                () -> threads.background().execute(() -> link(folder, saved)));
         return saved;
     }
 
@@ -389,14 +381,7 @@ public final class ReplicaStore implements AutoCloseable {
         slotMetadata.markDamagedByLiveSsTable(0, Slots.COUNT - 1, cause);
         slotMetadata.afterWrite(() -> {
             tableLost(0, Slots.COUNT - 1);
-            AtomicInteger pendingShards = new AtomicInteger(shards.size());
-            for (int index = 0; index < shards.size(); index++) {
-                threads.runOnShard(index, () -> {
-                    if (pendingShards.decrementAndGet() == 0) {
-                        callback.run();
-                    }
-                });
-            }
+            threads.runOnEachShard(shards, (shard, done) -> done.run(), callback);
         });
         metadataWriter.writeSoon();
     }

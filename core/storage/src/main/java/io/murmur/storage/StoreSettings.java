@@ -33,7 +33,7 @@ public record StoreSettings(
     /** A shard rejects writes while this many memtables are waiting to be flushed. */
     public static final int MAX_FROZEN_MEMTABLES = 6;
 
-    private static final Duration PURGE_INTERVAL = Duration.ofMinutes(10);
+    public static final Duration DEFAULT_PURGE_INTERVAL = Duration.ofMinutes(10);
 
     private static final long MIN_LOG_BYTES = 24 << 20;
 
@@ -43,34 +43,19 @@ public record StoreSettings(
     /** Additional minimum for each shard, because each flush writes one SSTable per shard. */
     private static final long MIN_LOG_BYTES_PER_SHARD = 8 << 20;
 
-    /** Creates settings with the default purge interval. */
-    public StoreSettings(
-            int shards,
-            IntUnaryOperator shardOfSlot,
-            long memtableBytes,
-            long rowCacheBytes,
-            int logSegmentBytes,
-            int maxLogSegments,
-            Duration syncInterval,
-            long maxPendingBytes,
-            double freeDiskFloor) {
-        this(
-                shards,
-                shardOfSlot,
-                memtableBytes,
-                rowCacheBytes,
-                logSegmentBytes,
-                maxLogSegments,
-                syncInterval,
-                maxPendingBytes,
-                freeDiskFloor,
-                PURGE_INTERVAL);
-    }
-
     /** Returns the default settings. */
     public static StoreSettings of(int shards, IntUnaryOperator shardOfSlot) {
         return new StoreSettings(
-                shards, shardOfSlot, 64L << 20, 256L << 20, 8 << 20, 64, Duration.ofMillis(100), 64L << 20, 0.05);
+                shards,
+                shardOfSlot,
+                64L << 20,
+                256L << 20,
+                8 << 20,
+                64,
+                Duration.ofMillis(100),
+                64L << 20,
+                0.05,
+                DEFAULT_PURGE_INTERVAL);
     }
 
     /**

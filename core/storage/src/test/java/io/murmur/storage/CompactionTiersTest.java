@@ -21,7 +21,16 @@ class CompactionTiersTest {
     private static final int KEYS_PER_TABLE = 110;
 
     private final SeededStore bench = new SeededStore(new StoreSettings(
-            1, slot -> 0, KEYS_PER_TABLE * 32_000, 4 << 10, 1 << 20, 16, Duration.ofMillis(100), 1 << 20, 0.05));
+            1,
+            slot -> 0,
+            KEYS_PER_TABLE * 32_000,
+            4 << 10,
+            1 << 20,
+            16,
+            Duration.ofMillis(100),
+            1 << 20,
+            0.05,
+            StoreSettings.DEFAULT_PURGE_INTERVAL));
     private long timestamp;
 
     CompactionTiersTest() throws IOException {}

@@ -11,7 +11,6 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Durability;
 import io.murmur.simulation.SimulatedCrash;
-import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.log.LogOffsets;
 import io.murmur.storage.runtime.StoreCounter;
 import java.io.IOException;
@@ -232,7 +231,7 @@ class FaultTest {
     void detectsLossOfLastRecord() throws IOException {
         bench.fill(1, 100);
         String segment = bench.files("log", ".log").getLast();
-        byte[] shorter = DiskFiles.readAll(bench.disk, segment);
+        byte[] shorter = bench.disk.readAll(segment);
         bench.fill(1, 200);
         replace(segment, shorter);
 
@@ -244,7 +243,7 @@ class FaultTest {
     @ParameterizedTest
     @CsvSource({"manifest/manifest", "slots/slotMetadata"})
     void failsToOpenWithOlderMetadata(String name) throws IOException {
-        byte[] older = DiskFiles.readAll(bench.disk, name);
+        byte[] older = bench.disk.readAll(name);
         bench.fill(100, 100);
         bench.raise(1);
         List<String> tables = bench.files("tables", "");

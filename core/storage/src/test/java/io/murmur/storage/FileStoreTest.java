@@ -40,7 +40,16 @@ class FileStoreTest {
 
     private static StoreSettings settings(long memtableBytes, long rowCacheBytes) {
         return new StoreSettings(
-                1, slot -> 0, memtableBytes, rowCacheBytes, 32 << 20, 16, Duration.ofMillis(100), 64 << 20, 0.0);
+                1,
+                slot -> 0,
+                memtableBytes,
+                rowCacheBytes,
+                32 << 20,
+                16,
+                Duration.ofMillis(100),
+                64 << 20,
+                0.0,
+                StoreSettings.DEFAULT_PURGE_INTERVAL);
     }
 
     /** Writes all cells, and retries those rejected by backpressure. */

@@ -159,8 +159,17 @@ class GarbageTest {
 
     /** Writes 80 MB to 20 MB of keys. Garbage is checked only if time passes. */
     private long bytesWrittenByOverwrites(int minutesPerRound) throws IOException {
-        bench = new SeededStore(
-                new StoreSettings(1, slot -> 0, 4 << 20, 1 << 20, 1 << 20, 16, Duration.ofMillis(100), 1 << 20, 0));
+        bench = new SeededStore(new StoreSettings(
+                1,
+                slot -> 0,
+                4 << 20,
+                1 << 20,
+                1 << 20,
+                16,
+                Duration.ofMillis(100),
+                1 << 20,
+                0,
+                StoreSettings.DEFAULT_PURGE_INTERVAL));
         Random random = new Random(1);
         byte[] value = new byte[20_000];
         for (int i = 0; i < 4_000; i++) {

@@ -46,7 +46,16 @@ final class KilledProcess {
     private KilledProcess(Path folder, long firstTimestamp) throws IOException {
         this.firstTimestamp = firstTimestamp;
         StoreSettings settings = new StoreSettings(
-                SHARDS, slot -> slot % SHARDS, 256 << 10, 16 << 10, 64 << 10, 4, Duration.ofMillis(20), 1 << 20, 0.0);
+                SHARDS,
+                slot -> slot % SHARDS,
+                256 << 10,
+                16 << 10,
+                64 << 10,
+                4,
+                Duration.ofMillis(20),
+                1 << 20,
+                0.0,
+                StoreSettings.DEFAULT_PURGE_INTERVAL);
         this.store = ReplicaStore.open(
                 settings, FileDisk.open(folder), threads, threads.threads(), (reason, cause) -> fail(reason));
         store.recycleLogSegments(new Random(firstTimestamp));

@@ -30,7 +30,16 @@ class LogRecyclingTest {
 
     private static final int MAX_SEGMENTS = 3;
     private static final StoreSettings SETTINGS = new StoreSettings(
-            1, slot -> 0, 1 << 20, 4 << 10, 4 << 10, MAX_SEGMENTS, Duration.ofMillis(100), 1 << 20, 0.05);
+            1,
+            slot -> 0,
+            1 << 20,
+            4 << 10,
+            4 << 10,
+            MAX_SEGMENTS,
+            Duration.ofMillis(100),
+            1 << 20,
+            0.05,
+            StoreSettings.DEFAULT_PURGE_INTERVAL);
     private static final Key FORGED = key(-1);
     private static final TypedValue FORGERIES = TypedValue.string(ForgedRecords.of(FORGED, live(1, 1), 12));
 
@@ -152,7 +161,16 @@ class LogRecyclingTest {
     @Test
     void deletesSparesWhenWritesPause() throws IOException {
         bench = new SeededStore(new StoreSettings(
-                1, slot -> 0, 64 << 20, 4 << 10, 1 << 20, 16, Duration.ofMillis(100), 64 << 20, 0.05));
+                1,
+                slot -> 0,
+                64 << 20,
+                4 << 10,
+                1 << 20,
+                16,
+                Duration.ofMillis(100),
+                64 << 20,
+                0.05,
+                StoreSettings.DEFAULT_PURGE_INTERVAL));
         for (int number = 0; number < 5; number++) {
             bench.write(key(number), live(1 + number, 1 << 20));
         }

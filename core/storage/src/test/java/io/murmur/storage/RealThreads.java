@@ -40,7 +40,7 @@ final class RealThreads implements Clock, AutoCloseable {
             var waiting = shards.get(0).schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
             return () -> waiting.cancel(false);
         };
-        return new StoreThreads(log, background, List.copyOf(shards), timers);
+        return new StoreThreads(log, background, background, List.copyOf(shards), timers);
     }
 
     @Override

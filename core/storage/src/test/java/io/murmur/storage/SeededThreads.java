@@ -38,7 +38,7 @@ final class SeededThreads implements Clock, Timers {
     StoreThreads threads() {
         List<Executor> executors = new ArrayList<>();
         shards.forEach(tasks -> executors.add(tasks::addLast));
-        return new StoreThreads(log(), background(), executors, this);
+        return new StoreThreads(log(), background(), background(), executors, this);
     }
 
     Executor log() {

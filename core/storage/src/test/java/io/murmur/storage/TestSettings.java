@@ -15,7 +15,17 @@ final class TestSettings {
 
     /** Returns settings under which nothing is flushed. */
     static StoreSettings logOnly() {
-        return new StoreSettings(1, slot -> 0, 1 << 20, 4 << 10, 1 << 10, 1000, Duration.ofMillis(100), 1 << 20, 0.05);
+        return new StoreSettings(
+                1,
+                slot -> 0,
+                1 << 20,
+                4 << 10,
+                1 << 10,
+                1000,
+                Duration.ofMillis(100),
+                1 << 20,
+                0.05,
+                StoreSettings.DEFAULT_PURGE_INTERVAL);
     }
 
     /**
@@ -24,17 +34,45 @@ final class TestSettings {
      */
     static StoreSettings small(int shards) {
         return new StoreSettings(
-                shards, slot -> slot % shards, 28 << 10, 4 << 10, 16 << 10, 3, Duration.ofMillis(100), 1 << 20, 0.0);
+                shards,
+                slot -> slot % shards,
+                28 << 10,
+                4 << 10,
+                16 << 10,
+                3,
+                Duration.ofMillis(100),
+                1 << 20,
+                0.0,
+                StoreSettings.DEFAULT_PURGE_INTERVAL);
     }
 
     /** Returns tiny settings with a row cache large enough for all cells. */
     static StoreSettings tinyWithLargeRowCache() {
-        return new StoreSettings(1, slot -> 0, 1_800, 1 << 20, 600, 3, Duration.ofMillis(100), 1 << 20, 0.05);
+        return new StoreSettings(
+                1,
+                slot -> 0,
+                1_800,
+                1 << 20,
+                600,
+                3,
+                Duration.ofMillis(100),
+                1 << 20,
+                0.05,
+                StoreSettings.DEFAULT_PURGE_INTERVAL);
     }
 
     static StoreSettings tiny(int shards) {
         return new StoreSettings(
-                shards, slot -> slot % shards, 1_800, 4 << 10, 600, 3, Duration.ofMillis(100), 1 << 20, 0.05);
+                shards,
+                slot -> slot % shards,
+                1_800,
+                4 << 10,
+                600,
+                3,
+                Duration.ofMillis(100),
+                1 << 20,
+                0.05,
+                StoreSettings.DEFAULT_PURGE_INTERVAL);
     }
 
     static StoreSettings tiny(int shards, Duration purgeInterval) {

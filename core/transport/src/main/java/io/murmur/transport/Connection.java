@@ -215,8 +215,7 @@ public final class Connection implements OutboundConnection {
         if (settings.credentials() == null && (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host))) {
             new Socket(new InetSocketAddress(host, port), null, null).open();
         } else {
-            Thread preparing = new Thread(this::prepare, "connect " + address);
-            preparing.setDaemon(true);
+            Thread preparing = DaemonThreads.unstarted(this::prepare, "connect " + address);
             cancelConnecting = preparing::interrupt;
             preparing.start();
         }

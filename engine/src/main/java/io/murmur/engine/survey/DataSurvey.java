@@ -1,5 +1,6 @@
 package io.murmur.engine.survey;
 
+import io.murmur.model.FutureLists;
 import io.murmur.model.ring.Ring;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,11 +43,9 @@ public final class DataSurvey {
         if (ring == null) {
             return CompletableFuture.completedFuture(List.of());
         }
-        List<CompletableFuture<T>> answers = shards.stream()
+        return FutureLists.allAsList(shards.stream()
                 .map(shard -> CompletableFuture.completedFuture(ring)
                         .thenComposeAsync(current -> question.apply(shard, current), shard.loop()))
-                .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+                .toList());
     }
 }

@@ -250,15 +250,7 @@ final class JCache<K, V> implements Cache<K, V> {
         require(key, value);
         Objects.requireNonNull(expected, "value must not be null");
         long start = System.nanoTime();
-        boolean[] wasPresent = {false};
-        boolean isReplaced = changes.update(key, true, held -> {
-            wasPresent[0] = held != null;
-            if (held == null) {
-                return EntryStep.keep(false);
-            }
-            return Objects.deepEquals(held.value(), expected) ? EntryStep.modify(value, true) : EntryStep.read(false);
-        });
-        counters.recordLookup(wasPresent[0]);
+        boolean isReplaced = changeIfEqual(key, expected, EntryStep.modify(value, true));
         counters.recordPutTime(start);
         return isReplaced;
     }
@@ -296,17 +288,22 @@ final class JCache<K, V> implements Cache<K, V> {
     public boolean remove(K key, V expected) {
         require(key, expected);
         long start = System.nanoTime();
+        boolean isRemoved = changeIfEqual(key, expected, EntryStep.remove(true));
+        counters.recordRemoveTime(start);
+        return isRemoved;
+    }
+
+    private boolean changeIfEqual(K key, V expected, EntryStep<V, Boolean> change) {
         boolean[] wasPresent = {false};
-        boolean isRemoved = changes.update(key, true, held -> {
+        boolean isChanged = changes.update(key, true, held -> {
             wasPresent[0] = held != null;
             if (held == null) {
                 return EntryStep.keep(false);
             }
-            return Objects.deepEquals(held.value(), expected) ? EntryStep.remove(true) : EntryStep.read(false);
+            return Objects.deepEquals(held.value(), expected) ? change : EntryStep.read(false);
         });
         counters.recordLookup(wasPresent[0]);
-        counters.recordRemoveTime(start);
-        return isRemoved;
+        return isChanged;
     }
 
     @Override

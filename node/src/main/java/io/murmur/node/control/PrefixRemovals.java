@@ -1,5 +1,6 @@
 package io.murmur.node.control;
 
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.engine.Engine;
 import io.murmur.model.Clock;
 import io.murmur.model.Glob;
@@ -9,7 +10,6 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -4,6 +4,7 @@ import io.murmur.cluster.wire.PeerMessageCodec;
 import io.murmur.engine.Receiver;
 import io.murmur.membership.ClusterCheck;
 import io.murmur.model.Clock;
+import io.murmur.model.FutureLists;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
@@ -288,11 +289,8 @@ public final class Server implements PeerLinks.InboundConnections {
 
     /** Returns the state of each inbound connection. The future completes on an event loop. */
     public CompletableFuture<List<ConnectionSnapshot>> snapshot() {
-        List<CompletableFuture<ConnectionSnapshot>> snapshot =
-                connections.stream().map(ServerConnection::snapshot).toList();
-        return CompletableFuture.allOf(snapshot.toArray(new CompletableFuture<?>[0]))
-                .thenApply(ignored ->
-                        snapshot.stream().map(CompletableFuture::join).toList());
+        return FutureLists.allAsList(
+                connections.stream().map(ServerConnection::snapshot).toList());
     }
 
     /** Returns the channels of all inbound connections. */

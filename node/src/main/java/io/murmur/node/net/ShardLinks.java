@@ -1,5 +1,6 @@
 package io.murmur.node.net;
 
+import io.murmur.model.FutureLists;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import io.netty.channel.EventLoop;
@@ -47,9 +48,7 @@ public final class ShardLinks {
         for (int index = 0; index < links.size(); index++) {
             snapshot.add(CompletableFuture.supplyAsync(links.get(index)::snapshot, loops.get(index)));
         }
-        return CompletableFuture.allOf(snapshot.toArray(CompletableFuture<?>[]::new))
-                .thenApply(ignored ->
-                        snapshot.stream().map(CompletableFuture::join).toList());
+        return FutureLists.allAsList(snapshot);
     }
 
     /** Closes all connections. Blocks. */

@@ -4,7 +4,8 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionLock;
-import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
@@ -19,9 +20,7 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.quorum.read.CountCall;
 import io.murmur.quorum.read.CountOutcome;
-import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.redis.backend.DataBackend;
 import java.util.List;
@@ -86,19 +85,7 @@ public final class DataAdapter implements DataBackend {
     }
 
     @Override
-    public void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure) {
-        KeysCall call = new KeysCall(
-                query.cache(),
-                query.slots(),
-                query.after(),
-                Math.min(query.limit(), SyncRequest.MAX_HEADS),
-                query.level(),
-                query.deadlineNanos(),
-                0,
-                query.pattern(),
-                query.kind(),
-                0,
-                query.waits());
+    public void listKeys(KeysCall call, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure) {
         engine.keys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case KeysOutcome.ListedKeys page -> onPage.accept(new KeyPage(page.live(), page.rest(), page.last()));
@@ -109,9 +96,7 @@ public final class DataAdapter implements DataBackend {
 
     @Override
     public void countKeys(
-            CountQuery query, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure) {
-        CountCall call =
-                new CountCall(query.cache(), query.slots(), query.level(), query.deadlineNanos(), query.waits());
+            CountCall call, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure) {
         engine.countKeys(call, callerLoop, outcome -> {
             switch (outcome) {
                 case CountOutcome.Counted counted ->

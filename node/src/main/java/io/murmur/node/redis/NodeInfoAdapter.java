@@ -1,5 +1,6 @@
 package io.murmur.node.redis;
 
+import com.google.common.collect.Maps;
 import io.murmur.cache.size.KeyCount;
 import io.murmur.cluster.sketch.HotKeySketch;
 import io.murmur.engine.Engine;
@@ -89,11 +90,7 @@ public record NodeInfoAdapter(Profile profile, Clock clock, Caches caches, Engin
 
     private static <A, B> CompletableFuture<Map<String, B>> mapValues(
             CompletableFuture<Map<String, A>> byCache, Function<A, B> convert) {
-        return byCache.thenApply(all -> {
-            Map<String, B> converted = new HashMap<>();
-            all.forEach((cache, value) -> converted.put(cache, convert.apply(value)));
-            return converted;
-        });
+        return byCache.thenApply(all -> new HashMap<>(Maps.transformValues(all, convert::apply)));
     }
 
     @Override

@@ -210,11 +210,6 @@ public final class TraceRecorder {
         return elapsedNanos == IN_FLIGHT;
     }
 
-    /** Returns the duration of the operation, or a negative number while it is in flight. */
-    public long elapsedNanos() {
-        return elapsedNanos;
-    }
-
     /** Returns the reason recorded for the initial requests of the current attempt. */
     public Reason reason() {
         return reason;

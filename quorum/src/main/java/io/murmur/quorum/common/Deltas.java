@@ -3,6 +3,7 @@ package io.murmur.quorum.common;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.wire.DeltaCodec;
 import io.murmur.model.Cell;
+import io.murmur.model.Checksums;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.ClusterVersion;
@@ -10,7 +11,6 @@ import io.murmur.model.ring.Ring;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,7 @@ public final class Deltas {
         }
         byte[] target = cell.value().storedBytes();
         WireWriter out = new WireWriter();
-        out.writeInt(checksum(target));
+        out.writeInt(Checksums.crc32c(target));
         out.writeByte(cell.value().storedCode());
         // In a large value, short matches are accidental. They cost CPU time, and hide the long ones.
         DeltaCodec.write(
@@ -67,17 +67,11 @@ public final class Deltas {
             int checksum = in.readInt();
             int code = in.readByte();
             byte[] target = DeltaCodec.read(in, base.value().storedBytes(), Limits.CELL_CEILING_BYTES);
-            return checksum(target) == checksum
+            return Checksums.crc32c(target) == checksum
                     ? accept.withCell(delta.withValue(TypedValue.ofStored(code, target)))
                     : null;
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
-    }
-
-    private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 }

@@ -358,7 +358,7 @@ final class CasProposer implements PendingOperation {
                     .map(operation -> new IdempotencyKey(operation, round.startedNanos(), true))
                     .toList();
             round.prepareNear(
-                    trace, new PeerRequest.Prepare(id, plan.epoch(), deadlineNanos, key, ballot, null, searched));
+                    trace, new PeerRequest.Prepare(id, plan.epoch(), deadlineNanos, key, ballot, null, searched, null));
         }
     }
 

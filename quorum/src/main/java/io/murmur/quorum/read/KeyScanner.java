@@ -4,6 +4,8 @@ import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.HeadsReply;
 import io.murmur.cluster.message.SyncReply.KeySetDigest;
 import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;

@@ -443,12 +443,6 @@ public final class CasAcceptor {
         proposalHistory.recordConflict();
     }
 
-    /** Returns the link from a cell to its parent, or null if it is unknown. */
-    @Nullable
-    ProposalRecord linkOf(Key key, Version version) {
-        return proposalHistory.get(key, version);
-    }
-
     /** Returns whether this replica recently accepted the proposal with this version. */
     boolean wasAccepted(Key key, Version version) {
         return proposalHistory.isAccepted(key, version);

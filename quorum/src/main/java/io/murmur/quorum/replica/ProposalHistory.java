@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the recent proposals of a shard, in limited memory. The oldest proposals are discarded first. A retry of their
@@ -85,13 +84,6 @@ final class ProposalHistory {
     /** Records that coordinators compete for a key, so that some of the retained proposals may be in doubt. */
     void recordConflict() {
         lastConflict = next;
-    }
-
-    /** Returns the proposal with this version, or null if it is unknown. */
-    @Nullable
-    ProposalRecord get(Key key, Version version) {
-        long number = find(KeyHash.of(key), version);
-        return number == NONE ? null : link(number);
     }
 
     /** Returns whether the proposal with this version is known, and this replica accepted it. */

@@ -514,11 +514,6 @@ public final class Replica {
         return acceptor.settledState(key, held) == PeerReply.SettledState.SETTLED;
     }
 
-    /** Returns the link from a cell to its parent, or null if this replica does not know it. */
-    public PeerReply.@Nullable ProposalRecord linkOf(Key key, Version version) {
-        return acceptor.linkOf(key, version);
-    }
-
     /** Returns whether a ballot is promised for the key, and no cell with that ballot has been stored yet. */
     public boolean hasPromise(Key key) {
         return acceptor.hasPromise(key);

@@ -17,6 +17,7 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.WritesStored;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.cluster.timing.WaitTotals;
@@ -29,7 +30,6 @@ import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
-import io.murmur.quorum.read.KeysCall;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +118,7 @@ class WaitsTest {
         advance(7);
         bench.receive(
                 SECOND,
-                new DigestsCompared(bench.lastTo(SECOND, CompareDigests.class).id(), 1, 1, 0));
+                new DigestsCompared(bench.lastTo(SECOND, CompareDigests.class).id(), 1, 1, 0, null));
 
         assertThat(bench.value()).isEqualTo("held");
         assertThat(parts(bench.timer())).isEqualTo("queue 0, conflict 0, disk 0, replica 7");

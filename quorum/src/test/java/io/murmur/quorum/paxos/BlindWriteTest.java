@@ -155,7 +155,7 @@ class BlindWriteTest {
         Cell later = live(WALL_MILLIS + 1, "later");
         ProposalRecord link =
                 new ProposalRecord(later.version(), accept().cell().version());
-        bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, later, List.of(link), null));
+        bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, later, List.of(link), null, null));
 
         bench.advance(Duration.ofMillis(5));
         bench.respond(SECOND, later);
@@ -225,7 +225,7 @@ class BlindWriteTest {
         ProposalRecord link = new ProposalRecord(cell.version(), BOUND);
         bench.moveRing(bench.ring);
 
-        bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, cell, List.of(link), null));
+        bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, cell, List.of(link), null, null));
         bench.receive(
                 THIRD,
                 new Prepare(8, 2, bench.inFiveSeconds(), KEY, cell.version().later(1), null));

@@ -317,7 +317,15 @@ class ClientOperationTest {
     @Test
     void traceReportsReplicaCount() {
         bench.submit(new ClientRequest.AtomicUpdate(
-                7, 1, bench.inFiveSeconds(), KEY, new AtomicOperation.Increment(1, 0), true, null));
+                7,
+                1,
+                bench.inFiveSeconds(),
+                KEY,
+                new AtomicOperation.Increment(1, 0),
+                true,
+                null,
+                List.of(),
+                Consistency.SERIAL));
 
         Trace trace = requireNonNull(bench.trace());
         assertThat(trace.kind()).isEqualTo(Trace.Kind.CHANGE);

@@ -59,6 +59,7 @@ class EarlierAttemptsTest {
                         KEY,
                         CURRENT,
                         List.of(new ProposalRecord(CURRENT.version(), parent, operations)),
+                        null,
                         null));
     }
 

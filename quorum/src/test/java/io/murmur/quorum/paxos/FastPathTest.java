@@ -18,6 +18,7 @@ import io.murmur.cluster.message.PeerRequest.Accept;
 import io.murmur.cluster.message.PeerRequest.Prepare;
 import io.murmur.cluster.message.PeerRequest.ReadDigest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -343,7 +344,15 @@ class FastPathTest {
         useNearReplica();
         IdempotencyKey origin = new IdempotencyKey(NEWER, bench.nanos(), false, 7);
         bench.submit(new ClientRequest.AtomicUpdate(
-                1, 1, bench.inFiveSeconds(), KEY, new AtomicOperation.Replace(LOCAL.value(), 0), false, origin));
+                1,
+                1,
+                bench.inFiveSeconds(),
+                KEY,
+                new AtomicOperation.Replace(LOCAL.value(), 0),
+                false,
+                origin,
+                List.of(),
+                Consistency.SERIAL));
         Prepare prepare = bench.lastTo(NEAR, Prepare.class);
         assertThat(prepare.operations()).containsExactly(new IdempotencyKey(NEWER, bench.nanos(), true));
 

@@ -10,6 +10,7 @@ import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncRequest.Heads;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;

@@ -58,7 +58,7 @@ class ReadBatchTest {
     }
 
     private void compared(CompareDigests request, long same, long others) {
-        bench.receive(SECOND, new DigestsCompared(request.id(), 1, same, others));
+        bench.receive(SECOND, new DigestsCompared(request.id(), 1, same, others, null));
     }
 
     @Test
@@ -224,7 +224,7 @@ class ReadBatchTest {
         assertThat(bench.sent)
                 .extracting(ShardTestBench.Sent::message)
                 .containsExactly(
-                        new DigestsCompared(10, 1, 0b001, 0b110),
+                        new DigestsCompared(10, 1, 0b001, 0b110, null),
                         new PeerReply.DigestReply(12, 1, Digest.of(HELD)),
                         new PeerReply.DigestReply(13, 1, null));
     }

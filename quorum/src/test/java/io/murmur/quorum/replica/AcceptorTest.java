@@ -71,7 +71,8 @@ class AcceptorTest {
                 KEY,
                 cell(version),
                 List.of(new ProposalRecord(version, basis)),
-                next);
+                next,
+                null);
     }
 
     private long accept(Version version, @Nullable Version next) {

@@ -155,6 +155,7 @@ class IdempotentRetryTest {
                         KEY,
                         cell(ballot),
                         List.of(new ProposalRecord(ballot, null)),
+                        null,
                         null));
 
         assertThat(write(cell(lower), early)).isEqualTo(new WriteReply(lastId, 1, ballot));
@@ -250,7 +251,8 @@ class IdempotentRetryTest {
                 level,
                 false,
                 false,
-                origin));
+                origin,
+                List.of()));
     }
 
     @Test
@@ -516,7 +518,9 @@ class IdempotentRetryTest {
                 KEY,
                 new AtomicOperation.Increment(1, ClientRequest.TTL_NONE),
                 false,
-                origin(operationId, isRetry)));
+                origin(operationId, isRetry),
+                List.of(),
+                Consistency.SERIAL));
     }
 
     @Test
@@ -663,7 +667,8 @@ class IdempotentRetryTest {
                         KEY,
                         version(NOW + 3, THIRD),
                         null,
-                        List.of(origin(operationId, true), origin(version(NOW, THIRD), true))));
+                        List.of(origin(operationId, true), origin(version(NOW, THIRD), true)),
+                        null));
 
         Promised promised = (Promised) bench.sent.get(bench.sent.size() - 1).message();
         assertThat(promised.applied()).containsExactly(done);
@@ -768,7 +773,7 @@ class IdempotentRetryTest {
         lastId += 256;
         Version ballot = version(NOW + lastId / 256, THIRD);
         List<IdempotencyKey> asked = List.of(origin(operationId, true));
-        bench.receive(THIRD, new Prepare(lastId, 1, bench.inFiveSeconds(), KEY, ballot, null, asked));
+        bench.receive(THIRD, new Prepare(lastId, 1, bench.inFiveSeconds(), KEY, ballot, null, asked, null));
         return (Promised) bench.sent.getLast().message();
     }
 
@@ -805,7 +810,7 @@ class IdempotentRetryTest {
         Version first = version(NOW + 1, SECOND);
         Version ahead = version(NOW + 2, SECOND);
         ProposalRecord done = new ProposalRecord(first, null, List.of(new AppliedOperation(operationId, true, null)));
-        bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, cell(first), List.of(done), ahead));
+        bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, cell(first), List.of(done), ahead, null));
 
         accept(ahead, new ProposalRecord(ahead, first, List.of(new AppliedOperation(operationId, true, null))));
 
@@ -815,7 +820,8 @@ class IdempotentRetryTest {
 
     private void accept(Version version, ProposalRecord link) {
         lastId += 256;
-        PeerRequest accept = new Accept(lastId, 1, bench.inFiveSeconds(), KEY, cell(version), List.of(link), null);
+        PeerRequest accept =
+                new Accept(lastId, 1, bench.inFiveSeconds(), KEY, cell(version), List.of(link), null, null);
         bench.receive(SECOND, accept);
     }
 }

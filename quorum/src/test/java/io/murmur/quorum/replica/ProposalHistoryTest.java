@@ -75,10 +75,11 @@ class ProposalHistoryTest {
         numbers.forEach(i -> proposalHistory.add(key(i % 100), link(i), i % 3 == 0));
 
         for (int i : numbers) {
-            assertThat(proposalHistory.get(key(i % 100), link(i).version())).isEqualTo(link(i));
+            assertThat(proposalHistory.since(key(i % 100), 0, 1000).get(link(i).version()))
+                    .isEqualTo(link(i));
             assertThat(proposalHistory.isAccepted(key(i % 100), link(i).version()))
                     .isEqualTo(i % 3 == 0);
-            assertThat(proposalHistory.get(key((i + 1) % 100), link(i).version()))
+            assertThat(proposalHistory.since(key((i + 1) % 100), 0, 1000).get(link(i).version()))
                     .isNull();
         }
         for (int i = 0; i < 100; i++) {

@@ -31,6 +31,7 @@ import io.murmur.simulation.register.RegisterOperation.NotDone;
 import io.murmur.simulation.register.RegisterOperation.Result;
 import io.murmur.simulation.register.RegisterOperation.Unknown;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -116,7 +117,8 @@ final class AtomicCalls {
                                 plainLevel,
                                 false,
                                 false,
-                                origin),
+                                origin,
+                                List.of()),
                         callback);
             case Delete delete
             when !delete.atomic() ->

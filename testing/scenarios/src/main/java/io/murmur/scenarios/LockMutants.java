@@ -6,6 +6,7 @@ import static io.murmur.scenarios.Mutations.onStorage;
 
 import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
 import io.murmur.protocol.AtomicOperation.DowngradeLease;
@@ -19,6 +20,7 @@ import io.murmur.protocol.lock.Permits;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -153,6 +155,14 @@ final class LockMutants {
 
     private static ClientRequest withOperation(ClientRequest.AtomicUpdate change, Key key, PermitOperation operation) {
         return new ClientRequest.AtomicUpdate(
-                change.id(), change.epoch(), change.deadlineNanos(), key, operation, change.traced(), change.origin());
+                change.id(),
+                change.epoch(),
+                change.deadlineNanos(),
+                key,
+                operation,
+                change.traced(),
+                change.origin(),
+                List.of(),
+                Consistency.SERIAL);
     }
 }

@@ -28,6 +28,9 @@ import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.scan.KeysCall;
+import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicBackend;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageCounter;
@@ -62,9 +65,7 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.common.QuorumSettings;
-import io.murmur.quorum.read.CountCall;
 import io.murmur.quorum.read.CountOutcome;
-import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.transaction.TransactionRouter;
@@ -827,8 +828,8 @@ final class MurmurProcess implements SimulatedProcess {
             return;
         }
         long deadlineNanos = environment.clock().monotonicNanos() + timeout.toNanos();
-        CountCall call =
-                new CountCall(cache, SlotSet.ALL, mutation.mutateListingLevel(Consistency.QUORUM), deadlineNanos);
+        CountCall call = new CountCall(
+                cache, SlotSet.ALL, mutation.mutateListingLevel(Consistency.QUORUM), deadlineNanos, WaitRecorder.NONE);
         engine.countKeys(call, environment.shard(), outcome -> {
             switch (outcome) {
                 case CountOutcome.Failed ignored -> callback.accept(-1);
@@ -866,7 +867,39 @@ final class MurmurProcess implements SimulatedProcess {
     @Override
     public void stop(Runnable callback) {
         isStopping = true;
-        engine.stop(callback);
+        environment.control().run(() -> {
+            withMembership(Membership::announceShutdown);
+            drain(callback);
+        });
+    }
+
+    /** Waits for the requests in flight, and stores hints for the writes that replicas have not acknowledged. */
+    private void drain(Runnable callback) {
+        Loop control = environment.control();
+        Runnable finish = () -> {
+            withMembership(Membership::stop);
+            callback.run();
+        };
+        EngineShard.queryAll(engine.shards(), shard -> {
+                    shard.sweeper().stop();
+                    return shard.quorum().pendingCalls();
+                })
+                .thenAcceptAsync(
+                        pending -> {
+                            if (pending.stream().allMatch(calls -> calls == 0)) {
+                                engine.stopShards().thenRunAsync(finish, control);
+                            } else {
+                                control.timers().after(Duration.ofMillis(5), () -> drain(callback));
+                            }
+                        },
+                        control);
+    }
+
+    /** Runs the action unless the world supplies the ring. */
+    private void withMembership(Consumer<Membership> action) {
+        if (plan != null) {
+            action.accept(engine.membership());
+        }
     }
 
     @Override

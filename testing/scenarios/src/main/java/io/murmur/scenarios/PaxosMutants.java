@@ -17,6 +17,7 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -29,6 +30,7 @@ import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -209,7 +211,9 @@ final class PaxosMutants {
                                     it.key(),
                                     new AtomicOperation.Replace(replace.value(), ClientRequest.TTL_CACHE_DEFAULT),
                                     it.traced(),
-                                    it.origin())
+                                    it.origin(),
+                                    List.of(),
+                                    Consistency.SERIAL)
                             : it));
 
     /** After a large batch, a proposer waits until the same number of operations has arrived, without a timeout. */
@@ -237,7 +241,8 @@ final class PaxosMutants {
                             it.key(),
                             it.ballot(),
                             it.since(),
-                            it.operations())));
+                            it.operations(),
+                            null)));
 
     /** A late change starts although its client has disconnected. */
     static final Mutant IGNORE_DISCONNECTED_CLIENT =

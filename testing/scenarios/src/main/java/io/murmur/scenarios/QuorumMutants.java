@@ -24,6 +24,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.ClusterScenario;
 import io.murmur.simulation.NodeEnvironment;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,8 @@ final class QuorumMutants {
                             oneLess(put.level(), put.key(), environment),
                             put.sloppy(),
                             put.traced(),
-                            put.origin());
+                            put.origin(),
+                            List.of());
                 case ClientRequest.Delete delete ->
                     new ClientRequest.Delete(
                             delete.id(),
@@ -77,7 +79,7 @@ final class QuorumMutants {
             onSent(
                     DigestsCompared.class,
                     compared -> new DigestsCompared(
-                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0)));
+                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0, null)));
 
     /** A write batch counts as acknowledged as soon as it is sent. */
     static final Mutant ACKNOWLEDGE_BATCH_ON_SEND = new Mutant(Scenario.CLUSTER, onNetwork((peer, message) -> {
@@ -190,7 +192,8 @@ final class QuorumMutants {
                                     put.level(),
                                     put.sloppy(),
                                     put.traced(),
-                                    null)
+                                    null,
+                                    List.of())
                             : put));
 
     private QuorumMutants() {}

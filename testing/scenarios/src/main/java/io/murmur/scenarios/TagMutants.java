@@ -6,6 +6,7 @@ import io.murmur.model.Consistency;
 import io.murmur.model.TagRecord;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.quorum.call.RequestRouter;
+import java.util.List;
 
 /** Mutants of invalidation by tag. */
 final class TagMutants {
@@ -39,7 +40,8 @@ final class TagMutants {
                             Consistency.ONE,
                             false,
                             false,
-                            delete.origin())));
+                            delete.origin(),
+                            List.of())));
 
     /** A tag's record is not extended together with the TTL of an entry. */
     static final Mutant SKIP_TAG_EXTENSION =

@@ -168,7 +168,8 @@ class ClientRestampTest {
                     level,
                     false,
                     false,
-                    origin);
+                    origin,
+                    List.of());
         }
 
         Write clear(long aheadMillis) {

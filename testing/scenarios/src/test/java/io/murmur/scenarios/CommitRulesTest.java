@@ -95,8 +95,8 @@ class CommitRulesTest {
         void update(Key key, AtomicOperation operation) {
             call(
                     1,
-                    deadline ->
-                            new ClientRequest.AtomicUpdate(1, 0, deadline, key, operation, false, nodes.newOrigin(0)));
+                    deadline -> new ClientRequest.AtomicUpdate(
+                            1, 0, deadline, key, operation, false, nodes.newOrigin(0), List.of(), Consistency.SERIAL));
         }
 
         long counter() {

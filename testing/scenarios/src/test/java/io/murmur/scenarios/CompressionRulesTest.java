@@ -130,7 +130,8 @@ class CompressionRulesTest {
         AtomicOperation expire = new AtomicOperation.Expire(600_000);
         assertThat(cluster.call(
                         coordinator,
-                        deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, A, expire, false, null)))
+                        deadline -> new ClientRequest.AtomicUpdate(
+                                0, 0, deadline, A, expire, false, null, List.of(), Consistency.SERIAL)))
                 .isInstanceOf(ClientReply.Changed.class);
         cluster.finish();
     }

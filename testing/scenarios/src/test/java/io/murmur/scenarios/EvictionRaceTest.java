@@ -89,7 +89,8 @@ class EvictionRaceTest {
 
             Cell incremented = new Cell.Live(ballot, Cell.NEVER, TypedValue.string(new byte[] {42}));
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, initial.version()));
-            send(new PeerRequest.Accept(++lastId, RING.epoch(), deadline(), COUNTER, incremented, ancestry, null));
+            send(new PeerRequest.Accept(
+                    ++lastId, RING.epoch(), deadline(), COUNTER, incremented, ancestry, null, null));
             return read(level);
         }
 

@@ -15,6 +15,7 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.simulation.ClusterScenario;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -144,7 +145,8 @@ class IsolatedCoordinatorTest {
                     Consistency.QUORUM,
                     false,
                     false,
-                    origin);
+                    origin,
+                    List.of());
             nodes.send(node, request);
         }
 

@@ -83,7 +83,7 @@ class LockedKeyListingTest {
             List<PeerReply.ProposalRecord> ancestry = List.of(new PeerReply.ProposalRecord(ballot, null, List.of()));
             coordinator
                     .network()
-                    .send(REPLICA, new PeerRequest.Accept(1, RING.epoch(), deadline, key, lock, ancestry, null));
+                    .send(REPLICA, new PeerRequest.Accept(1, RING.epoch(), deadline, key, lock, ancestry, null, null));
         }
         world.runUntil(() -> replies.size() == 2, TIMEOUT);
         assertThat(replies).hasSize(2).hasOnlyElementsOfType(PeerReply.Accepted.class);

@@ -355,7 +355,8 @@ class MajorityWriteTest {
                         Consistency.QUORUM,
                         false,
                         false,
-                        origin));
+                        origin,
+                        List.of()));
     }
 
     private Pending<Integer> increment(NodeId node, @Nullable IdempotencyKey id) {
@@ -363,7 +364,15 @@ class MajorityWriteTest {
                 node,
                 id,
                 (deadline, origin) -> new ClientRequest.AtomicUpdate(
-                        0, 0, deadline, A, new AtomicOperation.Increment(1, 0), false, origin));
+                        0,
+                        0,
+                        deadline,
+                        A,
+                        new AtomicOperation.Increment(1, 0),
+                        false,
+                        origin,
+                        List.of(),
+                        Consistency.SERIAL));
     }
 
     /** Starts a request, which is created from its deadline and id on the node's clock. A put has the result 0. */

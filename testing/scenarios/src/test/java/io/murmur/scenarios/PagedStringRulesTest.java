@@ -115,7 +115,8 @@ class PagedStringRulesTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThat(call(
                             cluster,
-                            deadline -> new ClientRequest.AtomicUpdate(0, 0, deadline, KEY, operation, false, retry)))
+                            deadline -> new ClientRequest.AtomicUpdate(
+                                    0, 0, deadline, KEY, operation, false, retry, List.of(), Consistency.SERIAL)))
                     .isInstanceOfSatisfying(
                             ClientReply.Changed.class,
                             changed -> assertThat(changed.applied()).isTrue());

@@ -54,7 +54,8 @@ final class SingleKeyClient {
     }
 
     ClientReply.Result attempt(AtomicOperation operation, @Nullable IdempotencyKey origin) {
-        return send(new ClientRequest.AtomicUpdate(++lastId, 0, deadline(), KEY, operation, false, origin));
+        return send(new ClientRequest.AtomicUpdate(
+                ++lastId, 0, deadline(), KEY, operation, false, origin, List.of(), Consistency.SERIAL));
     }
 
     ClientReply.Result attempt(ViewOperation operation, @Nullable IdempotencyKey origin) {

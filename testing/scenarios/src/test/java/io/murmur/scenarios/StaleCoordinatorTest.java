@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -190,8 +191,10 @@ class StaleCoordinatorTest {
         }
 
         ClientReply.Changed change(Member node, Key key, AtomicOperation operation, @Nullable IdempotencyKey origin) {
-            Message reply =
-                    send(node, new ClientRequest.AtomicUpdate(++lastId, 0, deadline(), key, operation, false, origin));
+            Message reply = send(
+                    node,
+                    new ClientRequest.AtomicUpdate(
+                            ++lastId, 0, deadline(), key, operation, false, origin, List.of(), Consistency.SERIAL));
             return (ClientReply.Changed) ((ClientReply.One) reply).result();
         }
 

@@ -1,5 +1,6 @@
 package io.murmur.simulation;
 
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.AtomicOperation.PermitOperation;
@@ -145,8 +146,8 @@ public final class LockWorkload extends AbstractWorkload {
 
     private void submit(JavaProcess client, Key key, PermitOperation operation, Consumer<Reply> callback) {
         client.call(
-                (id, epoch, deadline, origin) ->
-                        new ClientRequest.AtomicUpdate(id, epoch, deadline, key, operation, false, origin),
+                (id, epoch, deadline, origin) -> new ClientRequest.AtomicUpdate(
+                        id, epoch, deadline, key, operation, false, origin, List.of(), Consistency.SERIAL),
                 (result, hasUnknownAttempt) -> {
                     if (result instanceof ClientReply.Changed changed) {
                         callback.accept(new Reply.Decided(PermitResult.of(changed), hasUnknownAttempt));

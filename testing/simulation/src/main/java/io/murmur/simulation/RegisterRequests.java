@@ -34,7 +34,8 @@ record RegisterRequests(Consistency plainLevel, Consistency serialLevel) {
                         level(write.atomic()),
                         false,
                         false,
-                        origin);
+                        origin,
+                        List.of());
             case RegisterAction.Delete delete ->
                 new ClientRequest.Delete(id, epoch, deadline, key, level(delete.atomic()), false, false, origin);
             case RegisterAction.Clear ignored ->

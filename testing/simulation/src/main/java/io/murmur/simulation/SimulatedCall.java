@@ -86,7 +86,8 @@ record SimulatedCall(NodeId coordinator, Consistency level, boolean sloppy, bool
                                 level,
                                 sloppy,
                                 TRACED,
-                                origin);
+                                origin,
+                                List.of());
             case Delete ignored ->
                 batched
                         ? new ClientRequest.Clear(id, epoch, deadlineNanos, key.cache(), origin)

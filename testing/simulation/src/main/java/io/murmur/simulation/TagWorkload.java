@@ -197,8 +197,8 @@ public final class TagWorkload extends AbstractWorkload {
             AtomicOperation operation = new AtomicOperation.CompareAndSet(
                     TypedValue.string(bytes(expected)), TypedValue.string(bytes(value)), ClientRequest.TTL_NONE);
             send(
-                    (id, epoch, deadline, origin) ->
-                            new ClientRequest.AtomicUpdate(id, epoch, deadline, key, operation, false, origin),
+                    (id, epoch, deadline, origin) -> new ClientRequest.AtomicUpdate(
+                            id, epoch, deadline, key, operation, false, origin, List.of(), Consistency.SERIAL),
                     (result, time) -> {
                         if (result instanceof ClientReply.Changed changed) {
                             recordRead(

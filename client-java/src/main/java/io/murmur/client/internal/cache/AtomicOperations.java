@@ -173,20 +173,12 @@ public final class AtomicOperations<K, V> {
                     : CompletableFuture.completedFuture(change);
         };
         CompletableFuture<ConditionalResult<V>> future = new CompletableFuture<>();
-        update(
-                        operation,
-                        key,
-                        () -> expecting.apply(stored == null ? codec.value(expected) : stored, stored),
-                        options,
-                        retryIfEquivalent)
-                .thenCompose(next -> next)
-                .whenComplete((change, wrappedFailure) -> {
-                    if (wrappedFailure == null) {
-                        future.complete(change);
-                    } else {
-                        future.completeExceptionally(wrappedFailure.getCause());
-                    }
-                });
+        Supplier<AtomicOperation> change =
+                () -> expecting.apply(stored == null ? codec.value(expected) : stored, stored);
+        Futures.forward(
+                update(operation, key, change, options, retryIfEquivalent).thenCompose(next -> next),
+                future,
+                Runnable::run);
         return future;
     }
 

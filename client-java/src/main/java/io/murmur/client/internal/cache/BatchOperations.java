@@ -11,6 +11,7 @@ import io.murmur.client.WriteResult;
 import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultBatchResult;
+import io.murmur.model.FutureLists;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
@@ -222,16 +223,14 @@ public final class BatchOperations<K, V> {
      */
     private <T> CompletableFuture<BatchResult<K, T>> merge(
             String operation, Map<K, MurmurException> invalid, List<CompletableFuture<BatchResult<K, T>>> parts) {
-        CompletableFuture<BatchResult<K, T>> all = CompletableFuture.allOf(parts.toArray(new CompletableFuture<?>[0]))
-                .thenApply(ignored -> {
-                    BatchResult<K, T> merged =
-                            new DefaultBatchResult<>(new LinkedHashMap<>(), new LinkedHashMap<>(invalid));
-                    for (CompletableFuture<BatchResult<K, T>> part : parts) {
-                        merged.succeeded().putAll(part.join().succeeded());
-                        merged.failed().putAll(part.join().failed());
-                    }
-                    return merged;
-                });
+        CompletableFuture<BatchResult<K, T>> all = FutureLists.allAsList(parts).thenApply(results -> {
+            BatchResult<K, T> merged = new DefaultBatchResult<>(new LinkedHashMap<>(), new LinkedHashMap<>(invalid));
+            for (BatchResult<K, T> part : results) {
+                merged.succeeded().putAll(part.succeeded());
+                merged.failed().putAll(part.failed());
+            }
+            return merged;
+        });
         return requests.router().observed(operation, requests.cacheName(), all);
     }
 

@@ -16,6 +16,7 @@ import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.client.internal.result.DefaultRequestTrace;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
+import io.murmur.model.FutureLists;
 import io.murmur.model.Key;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
@@ -117,11 +118,9 @@ public final class CacheRequests {
         if (options.tagNames().isEmpty()) {
             return NO_TAGS;
         }
-        List<CompletableFuture<TagGeneration>> tags = options.tagNames().stream()
+        return FutureLists.allAsList(options.tagNames().stream()
                 .map(tag -> acquireTag(tag, options, wireTtl))
-                .toList();
-        return CompletableFuture.allOf(tags.toArray(CompletableFuture<?>[]::new))
-                .thenApply(ignored -> tags.stream().map(CompletableFuture::join).toList());
+                .toList());
     }
 
     private CompletableFuture<TagGeneration> acquireTag(String tag, DefaultRequestOptions options, long wireTtl) {

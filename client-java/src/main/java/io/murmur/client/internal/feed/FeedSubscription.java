@@ -3,6 +3,7 @@ package io.murmur.client.internal.feed;
 import io.murmur.client.ChangeEvent;
 import io.murmur.client.ChangeFeed;
 import io.murmur.client.MurmurException;
+import io.murmur.transport.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -25,7 +26,7 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
     private final Lock deliveryLock;
 
     private final Flow.Subscriber<? super ChangeEvent<K, V>> subscriber;
-    private final Thread thread = new Thread(this::run, "murmur-changes");
+    private final Thread thread = DaemonThreads.unstarted(this::run, "murmur-changes");
     private long demand;
     private boolean isCancelled;
     private boolean hasInvalidDemand;
@@ -38,7 +39,6 @@ final class FeedSubscription<K, V> implements Flow.Subscription {
     }
 
     void start() {
-        thread.setDaemon(true);
         thread.start();
     }
 

@@ -2,6 +2,7 @@ package io.murmur.client.internal.lock;
 
 import io.murmur.model.Key;
 import io.murmur.protocol.lock.LeaseQueue;
+import io.murmur.transport.DaemonThreads;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
@@ -24,12 +25,13 @@ final class Leases {
     private long lastClaimId = new SecureRandom().nextLong();
 
     /** Has a thread only while leases are being lost, so it needs no shutdown. */
-    private final Executor listeners =
-            new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                Thread thread = new Thread(task, "murmur-lease-listener");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final Executor listeners = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> DaemonThreads.unstarted(task, "murmur-lease-listener"));
 
     Leases(PermitRequests requests) {
         this.requests = requests;

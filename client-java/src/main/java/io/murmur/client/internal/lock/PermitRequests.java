@@ -13,6 +13,7 @@ import io.murmur.client.internal.connection.PendingCall;
 import io.murmur.client.internal.connection.Router;
 import io.murmur.client.internal.result.Failures;
 import io.murmur.model.Clock;
+import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.AtomicOperation.AcquireLease;
@@ -25,6 +26,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.lock.LeaseClaim.Reply;
 import io.murmur.protocol.lock.PermitResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,8 +96,8 @@ final class PermitRequests {
                 || operation instanceof DowngradeLease;
         PendingCall call = new PendingCall(
                 key,
-                (id, epoch, deadline, origin) ->
-                        new ClientRequest.AtomicUpdate(id, epoch, deadline, key, operation, false, origin),
+                (id, epoch, deadline, origin) -> new ClientRequest.AtomicUpdate(
+                        id, epoch, deadline, key, operation, false, origin, List.of(), Consistency.SERIAL),
                 WRITE.with(BATCH).with(ATOMIC).with(SHARE_GLOBAL_COORDINATOR).withIf(isUrgent, URGENT),
                 nowNanos() + Math.min(timeoutNanos, maxTimeoutNanos) + POLL_TIMEOUT_FACTOR * pollNanos);
         CompletableFuture<Reply.Decided> decided = call.reply().thenApply(reply -> {

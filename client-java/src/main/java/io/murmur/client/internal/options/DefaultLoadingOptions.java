@@ -3,6 +3,7 @@ package io.murmur.client.internal.options;
 import io.murmur.client.ConsistencyLevel;
 import io.murmur.client.LoadingOptions;
 import io.murmur.client.RequestOptions;
+import io.murmur.transport.DaemonThreads;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
@@ -225,12 +226,13 @@ public final class DefaultLoadingOptions implements LoadingOptions {
     /** Creates the default executor, whose daemon threads exit when idle. */
     private static Executor threads() {
         AtomicInteger number = new AtomicInteger();
-        ThreadPoolExecutor threads =
-                new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "murmur-loading-" + number.incrementAndGet());
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                THREADS,
+                THREADS,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> DaemonThreads.unstarted(task, "murmur-loading-" + number.incrementAndGet()));
         threads.allowCoreThreadTimeOut(true);
         return threads;
     }

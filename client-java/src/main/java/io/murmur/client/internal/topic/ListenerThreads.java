@@ -1,6 +1,7 @@
 package io.murmur.client.internal.topic;
 
 import io.murmur.client.internal.connection.RouterEnvironment;
+import io.murmur.transport.DaemonThreads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -29,7 +30,7 @@ final class ListenerThreads implements Executor {
             KEEP_ALIVE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            ListenerThreads::newThread,
+            task -> DaemonThreads.unstarted(task, "murmur-listener"),
             new ThreadPoolExecutor.DiscardPolicy());
 
     private boolean isCheckScheduled;
@@ -37,12 +38,6 @@ final class ListenerThreads implements Executor {
     ListenerThreads(RouterEnvironment loop) {
         this.loop = loop;
         pool.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "murmur-listener");
-        thread.setDaemon(true);
-        return thread;
     }
 
     @Override

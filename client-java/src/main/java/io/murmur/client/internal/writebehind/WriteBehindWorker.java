@@ -17,6 +17,7 @@ import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.protocol.feed.ConsumerStateEntry;
 import io.murmur.protocol.feed.WriteBehindRetry;
+import io.murmur.transport.DaemonThreads;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ final class WriteBehindWorker {
     private final FeedRequests calls;
     private final DefaultChangeFeed<Key, TypedValue> feed;
     private final WriteBehindCleanup written;
-    private final Thread thread = daemon(this::run, "murmur-write-behind");
+    private final Thread thread = DaemonThreads.unstarted(this::run, "murmur-write-behind");
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     private volatile @Nullable MurmurException rejection;
@@ -85,16 +86,11 @@ final class WriteBehindWorker {
         this.retriedMillis = nowMillis();
     }
 
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
-    }
-
     void start() {
         checkCacheSettings();
         thread.start();
-        daemon(this::sendHeartbeats, "murmur-write-behind-heartbeat").start();
+        DaemonThreads.unstarted(this::sendHeartbeats, "murmur-write-behind-heartbeat")
+                .start();
     }
 
     private void checkCacheSettings() {

@@ -27,11 +27,6 @@ public record DigestsCompared(
     public static final int TYPE_PLAIN = 49;
     public static final int TYPE_WITH_TIMES = 126;
 
-    /** Creates a reply without change times. */
-    public DigestsCompared(long id, long epoch, long matching, long others) {
-        this(id, epoch, matching, others, null);
-    }
-
     /** Returns the change time of a matching read, or null if it is unknown. */
     public @Nullable ChangeTimes timesOf(int read) {
         return times == null ? null : times.only(Long.bitCount(matching & ((1L << read) - 1)));

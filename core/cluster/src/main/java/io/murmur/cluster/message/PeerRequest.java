@@ -113,21 +113,9 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         public static final int TYPE_PLAIN = 34;
         public static final int TYPE_WITH_PRIORITY = 29;
 
-        /** Creates a Prepare that asks for no reservation. */
-        public Prepare(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                Key key,
-                Version ballot,
-                @Nullable Version since,
-                List<IdempotencyKey> operations) {
-            this(id, epoch, deadlineNanos, key, ballot, since, operations, null);
-        }
-
         /** Creates a Prepare that queries no retried operations. */
         public Prepare(long id, long epoch, long deadlineNanos, Key key, Version ballot, @Nullable Version since) {
-            this(id, epoch, deadlineNanos, key, ballot, since, List.of());
+            this(id, epoch, deadlineNanos, key, ballot, since, List.of(), null);
         }
 
         @Override
@@ -193,18 +181,6 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
                 @Nullable Version next,
                 @Nullable Digest basis) {
             this(id, epoch, deadlineNanos, key, cell, links, next, basis, false, false);
-        }
-
-        /** Creates a request whose ballot a majority has promised. */
-        public Accept(
-                long id,
-                long epoch,
-                long deadlineNanos,
-                Key key,
-                Cell cell,
-                List<PeerReply.ProposalRecord> links,
-                @Nullable Version next) {
-            this(id, epoch, deadlineNanos, key, cell, links, next, null);
         }
 
         /** Returns this request without its condition. */

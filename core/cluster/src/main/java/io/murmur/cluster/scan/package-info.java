@@ -1,4 +1,4 @@
-/** Reads ranges of local storage without holding up the event loop. */
+/** Requests to list or count the keys of a cache, and scans of local storage that do not hold up the event loop. */
 @NullMarked
 package io.murmur.cluster.scan;
 

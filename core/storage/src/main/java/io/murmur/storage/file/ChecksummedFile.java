@@ -3,9 +3,9 @@ package io.murmur.storage.file;
 import io.murmur.cluster.CurrentVersion;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
+import io.murmur.model.Checksums;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * A small checksummed file that is replaced atomically by a rename. The layout, in bytes, is
@@ -60,7 +60,7 @@ public final class ChecksummedFile {
      */
     public Content read(String remedy) throws IOException {
         disk.syncFolder(folder());
-        byte[] bytes = DiskFiles.readAll(disk, name);
+        byte[] bytes = disk.readAll(name);
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (bytes.length >= HEADER_BYTES) {
             long magic = in.getLong();
@@ -85,11 +85,7 @@ public final class ChecksummedFile {
         bytes.position(HEADER_BYTES).put(body).flip();
         preparedChecksum = checksum(bytes.array());
         bytes.putLong(0, magic).putInt(Long.BYTES, preparedChecksum);
-        disk.delete(temporary());
-        try (Disk.Appender file = disk.create(temporary())) {
-            file.append(bytes);
-            file.sync();
-        }
+        disk.writeAll(temporary(), bytes);
         current.forget();
     }
 
@@ -112,8 +108,6 @@ public final class ChecksummedFile {
     }
 
     private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
-        return (int) crc.getValue();
+        return Checksums.crc32c(bytes, HEADER_BYTES, bytes.length);
     }
 }

@@ -1,22 +1,11 @@
 package io.murmur.storage.file;
 
-import io.murmur.cluster.Disk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /** Helpers for reading the store's files. */
 public final class DiskFiles {
 
     private DiskFiles() {}
-
-    /** Reads a whole file. Performs blocking I/O. */
-    public static byte[] readAll(Disk disk, String name) throws IOException {
-        try (Disk.Source source = disk.open(name)) {
-            ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(source.size()));
-            source.read(0, bytes);
-            return bytes.array();
-        }
-    }
 
     /**
      * Rejects a file that is of the expected kind but has another format version. The first seven bytes of a magic name

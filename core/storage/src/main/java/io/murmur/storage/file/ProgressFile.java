@@ -57,7 +57,7 @@ public final class ProgressFile {
         // The previous process may have deleted the file without an fsync. It must not reappear.
         syncFolder();
         this.isEnabled = exists();
-        ByteBuffer in = ByteBuffer.wrap(isEnabled ? DiskFiles.readAll(disk, NAME) : new byte[0]);
+        ByteBuffer in = ByteBuffer.wrap(isEnabled ? disk.readAll(NAME) : new byte[0]);
         if (in.remaining() >= BODY_BYTES + Integer.BYTES
                 && in.getInt(BODY_BYTES) == checksum(in)
                 && in.getLong() == MAGIC) {

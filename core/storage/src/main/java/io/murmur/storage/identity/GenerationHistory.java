@@ -3,7 +3,6 @@ package io.murmur.storage.identity;
 import io.murmur.cluster.Disk;
 import io.murmur.model.ring.ClusterId;
 import io.murmur.protocol.IdentityClaim;
-import io.murmur.storage.file.DiskFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -45,7 +44,7 @@ public final class GenerationHistory {
         List<Long> previous = new ArrayList<>();
         long closed = 0;
         if (disk.list("identity").contains(FILE)) {
-            String text = new String(DiskFiles.readAll(disk, FILE), StandardCharsets.US_ASCII);
+            String text = new String(disk.readAll(FILE), StandardCharsets.US_ASCII);
             for (String line : text.lines().toList()) {
                 boolean isClosed = line.endsWith(CLOSED);
                 try {

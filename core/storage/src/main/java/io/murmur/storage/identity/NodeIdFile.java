@@ -2,7 +2,6 @@ package io.murmur.storage.identity;
 
 import io.murmur.cluster.Disk;
 import io.murmur.model.NodeId;
-import io.murmur.storage.file.DiskFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +19,7 @@ public final class NodeIdFile {
      */
     public static NodeId loadOrCreate(Disk disk) throws IOException {
         if (disk.list("identity").contains(FILE)) {
-            String text = new String(DiskFiles.readAll(disk, FILE), StandardCharsets.US_ASCII).strip();
+            String text = new String(disk.readAll(FILE), StandardCharsets.US_ASCII).strip();
             try {
                 return NodeId.parse(text);
             } catch (IllegalArgumentException e) {
@@ -35,11 +34,7 @@ public final class NodeIdFile {
     /** Replaces a small file atomically and durably. */
     static void replace(Disk disk, String name, byte[] content) throws IOException {
         String temporary = name + ".tmp";
-        disk.delete(temporary);
-        try (Disk.Appender file = disk.create(temporary)) {
-            file.append(ByteBuffer.wrap(content));
-            file.sync();
-        }
+        disk.writeAll(temporary, ByteBuffer.wrap(content));
         disk.rename(temporary, name);
         disk.syncFolder(name.substring(0, name.indexOf('/')));
     }

@@ -2,6 +2,7 @@ package io.murmur.storage.log;
 
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
+import io.murmur.model.Checksums;
 import io.murmur.model.Key;
 import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.MalformedException;
@@ -63,7 +64,7 @@ final class LogFormat {
                 .putLong(segmentId)
                 .putLong(previousSegmentLength)
                 .putLong(promised);
-        header.putInt(checksum(header.array(), 0, 32));
+        header.putInt(Checksums.crc32c(header.array(), 0, 32));
         return header.flip();
     }
 
@@ -83,7 +84,7 @@ final class LogFormat {
         ByteBuffer header = ByteBuffer.wrap(bytes);
         boolean isValid = header.getLong(0) == SEGMENT_MAGIC
                 && hasNumber(header.getLong(8), segment)
-                && header.getInt(32) == checksum(bytes, 0, 32);
+                && header.getInt(32) == Checksums.crc32c(bytes, 0, 32);
         return isValid ? new Header(header.getLong(8), header.getLong(16), header.getLong(24)) : null;
     }
 
@@ -180,11 +181,5 @@ final class LogFormat {
             // A malformed record with a valid checksum was written by another version. Treat it as damaged.
             return null;
         }
-    }
-
-    private static int checksum(byte[] bytes, int from, int to) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, from, to - from);
-        return (int) crc.getValue();
     }
 }

@@ -4,7 +4,6 @@ import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.LogPosition;
 import io.murmur.storage.cell.Timestamps;
-import io.murmur.storage.file.DiskFiles;
 import io.murmur.storage.file.ProgressFile;
 import io.murmur.storage.file.Quarantine;
 import java.io.IOException;
@@ -81,7 +80,7 @@ public final class LogReplay {
             // deletions.
             disk.syncFolder(CommitLog.FOLDER);
         }
-        byte[] next = segments.isEmpty() ? new byte[0] : DiskFiles.readAll(disk, CommitLog.nameOf(segments.get(0)));
+        byte[] next = segments.isEmpty() ? new byte[0] : disk.readAll(CommitLog.nameOf(segments.get(0)));
         long validLengthOfLast = -1;
         for (int i = 0; i < segments.size(); i++) {
             long segment = segments.get(i);
@@ -89,7 +88,7 @@ public final class LogReplay {
             long syncedLength = segment == synced.segment() ? synced.offset() : 0;
             if (i + 1 < segments.size()) {
                 long following = segments.get(i + 1);
-                next = DiskFiles.readAll(disk, CommitLog.nameOf(following));
+                next = disk.readAll(CommitLog.nameOf(following));
                 if (following == segment + 1) {
                     LogFormat.Header header = LogFormat.headerOf(next, following);
                     syncedLength = header == null ? syncedLength : header.previousSegmentLength();

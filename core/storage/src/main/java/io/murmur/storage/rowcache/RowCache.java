@@ -104,12 +104,6 @@ public final class RowCache {
         return records.cell(rows.record(row));
     }
 
-    /** Like {@link #get}, but does not count a use. */
-    public @Nullable Cell peek(Key key) {
-        int row = index.find(key);
-        return row == Slabs.NONE ? null : records.cell(rows.record(row));
-    }
-
     /** Returns the version of a key's cell without counting a use, or null if it is not cached. */
     public @Nullable Version version(Key key) {
         int row = index.find(key);

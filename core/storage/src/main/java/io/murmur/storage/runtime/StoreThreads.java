@@ -5,6 +5,8 @@ import io.murmur.cluster.Timers;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 
 /**
  * The executors of a store. The store starts no threads, so that the simulator can run it on one. Never interrupt these
@@ -17,11 +19,6 @@ import java.util.concurrent.RejectedExecutionException;
  * @param timers the timers of shard 0, used on its thread
  */
 public record StoreThreads(Executor log, Executor reads, Executor background, List<Executor> shards, Timers timers) {
-
-    /** Uses the background executor for SSTable reads as well. */
-    public StoreThreads(Executor log, Executor background, List<Executor> shards, Timers timers) {
-        this(log, background, background, shards, timers);
-    }
 
     /** Checks that the caller runs on a shard's thread, if that shard's executor is a {@link Loop}. */
     public void checkOnShard(int shard) {
@@ -41,6 +38,25 @@ public record StoreThreads(Executor log, Executor reads, Executor background, Li
             shards.get(shard).execute(task);
         } catch (RejectedExecutionException ignored) {
             // The process is stopping, and acknowledged data is on disk.
+        }
+    }
+
+    /**
+     * Runs an asynchronous task on each shard's thread, and then the callback on the thread that finishes last.
+     *
+     * @param parts the object of each shard, in shard order
+     * @param task receives a shard's object, and a callback to run once when it has finished
+     */
+    public <T> void runOnEachShard(List<T> parts, BiConsumer<T, Runnable> task, Runnable callback) {
+        AtomicInteger pending = new AtomicInteger(parts.size());
+        Runnable onShardDone = () -> {
+            if (pending.decrementAndGet() == 0) {
+                callback.run();
+            }
+        };
+        for (int shard = 0; shard < parts.size(); shard++) {
+            T part = parts.get(shard);
+            runOnShard(shard, () -> task.accept(part, onShardDone));
         }
     }
 }

@@ -1,10 +1,11 @@
 package io.murmur.storage.sstable;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 
 /**
  * Describes an SSTable file in a backup.
@@ -18,13 +19,9 @@ public record SavedFile(String name, long bytes, int checksum) {
         if (!Files.exists(file) || Files.size(file) != bytes) {
             return false;
         }
-        CRC32C crc = new CRC32C();
-        byte[] chunk = new byte[1 << 18];
-        try (InputStream in = Files.newInputStream(file)) {
-            for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                crc.update(chunk, 0, read);
-            }
+        try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return (int) in.getChecksum().getValue() == checksum;
         }
-        return (int) crc.getValue() == checksum;
     }
 }

@@ -1,7 +1,6 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
-import io.murmur.storage.file.DiskFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -119,7 +118,7 @@ final class SsTableImage {
                     .readOnly()
                     .make();
         }
-        Volume volume = new SingleByteArrayVol(DiskFiles.readAll(disk, name));
+        Volume volume = new SingleByteArrayVol(disk.readAll(name));
         return DBMaker.volumeDB(volume, true).readOnly().make();
     }
 }

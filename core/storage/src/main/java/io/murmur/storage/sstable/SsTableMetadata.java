@@ -1,6 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
+import io.murmur.model.Checksums;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.TombstoneTimes;
@@ -9,7 +10,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * The metadata file of an SSTable, with its statistics and Bloom filter. Sizes are in bytes:
@@ -44,13 +44,11 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
         out.writeInt(section.size());
         out.write(section.toByteArray());
         filter.write(out);
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.toByteArray());
         disk.delete(name);
         try (Disk.Appender file = disk.create(name)) {
             file.append(ByteBuffer.allocate(HEADER_BYTES)
                     .putLong(MAGIC)
-                    .putInt((int) crc.getValue())
+                    .putInt(Checksums.crc32c(bytes.toByteArray()))
                     .flip());
             file.append(ByteBuffer.wrap(bytes.toByteArray()));
             file.sync();
@@ -105,15 +103,13 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
     }
 
     static SsTableMetadata read(Disk disk, String name) throws IOException {
-        byte[] bytes = DiskFiles.readAll(disk, name);
+        byte[] bytes = disk.readAll(name);
         if (bytes.length < TOMBSTONE_TIMES_OFFSET) {
             throw new IOException(name + " is damaged: truncated");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
         long magic = in.getLong();
-        if (in.getInt() != (int) crc.getValue()) {
+        if (in.getInt() != Checksums.crc32c(bytes, HEADER_BYTES, bytes.length)) {
             throw new IOException(name + " is damaged: wrong checksum");
         }
         DiskFiles.checkVersion(name, magic, MAGIC);

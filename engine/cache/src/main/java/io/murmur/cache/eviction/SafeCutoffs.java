@@ -1,5 +1,6 @@
 package io.murmur.cache.eviction;
 
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
@@ -9,7 +10,6 @@ import io.murmur.quorum.QuorumShard;
 import io.murmur.quorum.common.QuorumEnvironment;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
-import io.murmur.quorum.read.KeysCall;
 import io.murmur.quorum.read.KeysOutcome;
 import java.time.Duration;
 import java.util.BitSet;

@@ -113,7 +113,8 @@ class ChangeReporterTest {
                         KEY,
                         CELL.version().later(1),
                         null,
-                        List.of()));
+                        List.of(),
+                        null));
         Cell stored = bench.shard.promises().beforeWrite(KEY, CELL);
 
         assertThat(reportOf(() -> reporter.changed(KEY, null, stored)).changes())

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.collection;
 
+import io.murmur.datatypes.tree.BinarySearch;
 import io.murmur.datatypes.tree.PageContext;
 import io.murmur.datatypes.tree.Root;
 import io.murmur.model.Cell;
@@ -132,20 +133,11 @@ public final class ScoredMembers extends NamedElements {
     public int countBelow(BinaryString member, boolean orEqual) {
         BinaryString bound =
                 orEqual ? new BinaryString(Arrays.copyOf(member.bytes(), member.bytes().length + 1)) : member;
-        int low = 0;
-        int high = size();
-        if (high > 0 && at(0).score == at(high - 1).score) {
+        int size = size();
+        if (size > 0 && at(0).score == at(size - 1).score) {
             return layout.countBefore(new Scored(bound, at(0).score));
         }
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (at(middle).member.compareTo(bound) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return BinarySearch.lowerBound(0, size, rank -> at(rank).member.compareTo(bound) < 0);
     }
 
     /** Converts -0.0 to 0.0, as Redis does. */

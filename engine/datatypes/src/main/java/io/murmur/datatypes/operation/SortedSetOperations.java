@@ -3,6 +3,7 @@ package io.murmur.datatypes.operation;
 import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
+import io.murmur.datatypes.tree.BinarySearch;
 import io.murmur.protocol.ClientReply.Elements;
 import io.murmur.protocol.ViewElement;
 import java.util.Arrays;
@@ -79,17 +80,10 @@ final class SortedSetOperations {
     private static int countUpTo(ScoredMembers set, ViewElement last) {
         int low = set.countBelow(Arguments.checkScore(last.score()), false);
         int high = set.countBelow(last.score(), true);
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (Arrays.compareUnsigned(
-                            set.range(middle, middle + 1).getFirst().member().bytes(), last.name())
-                    <= 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return BinarySearch.lowerBound(low, high, rank -> {
+            byte[] member = set.range(rank, rank + 1).getFirst().member().bytes();
+            return Arrays.compareUnsigned(member, last.name()) <= 0;
+        });
     }
 
     private static Elements result(List<Scored> members) {

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.stream;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.math.LongMath;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -258,27 +258,19 @@ public final class ConsumerGroup {
 
     /** Iterates over a range of pending entries. They are read in batches that double in size. */
     public Iterator<PendingEntry> pending(StreamId first, StreamId last, byte @Nullable [] consumer) {
-        return new Iterator<>() {
+        return new AbstractIterator<>() {
             private List<PendingEntry> batch = pending(first, last, 4, consumer);
             private int index;
 
             @Override
-            public boolean hasNext() {
+            protected @Nullable PendingEntry computeNext() {
                 if (index > 0
                         && index == batch.size()
                         && last.isAfter(batch.getLast().id())) {
                     batch = pending(batch.getLast().id().next(), last, 2L * index, consumer);
                     index = 0;
                 }
-                return index < batch.size();
-            }
-
-            @Override
-            public PendingEntry next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return batch.get(index++);
+                return index < batch.size() ? batch.get(index++) : endOfData();
             }
         };
     }

@@ -46,20 +46,7 @@ final class Leaf implements TreeNode {
 
     @Override
     public long rank(byte[] key, PageTable pages) {
-        int low = 0;
-        int high = elements.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            int order = elements.get(middle).compareKey(key);
-            if (order == 0) {
-                return middle;
-            } else if (order < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return -1L - low;
+        return BinarySearch.indexOf(0, elements.size(), at -> elements.get(at).compareKey(key));
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.murmur.datatypes.tree;
 
+import io.murmur.model.Checksums;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * Identifies a page and its content.
@@ -20,9 +20,7 @@ public record PageName(CollectionId collection, long number, int checksum) {
     }
 
     static int checksumOf(byte[] content) {
-        CRC32C checksum = new CRC32C();
-        checksum.update(content);
-        return (int) checksum.getValue();
+        return Checksums.crc32c(content);
     }
 
     /** Returns an encoding that sorts by collection, then by number. */

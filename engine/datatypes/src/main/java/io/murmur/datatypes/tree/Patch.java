@@ -182,20 +182,12 @@ final class Patch {
     /** Returns the number of pieces that precede a key, given the number of stored elements that do. */
     private int countBefore(byte[] key, long storedBefore) {
         List<Piece> all = pieces();
-        int low = 0;
-        int high = all.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            boolean isBefore = all.get(middle) instanceof Slice slice
-                    ? slice.to() <= storedBefore
-                    : ((Element) all.get(middle)).compareKey(key) < 0;
-            if (isBefore) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+        return BinarySearch.lowerBound(
+                0,
+                all.size(),
+                at -> all.get(at) instanceof Slice slice
+                        ? slice.to() <= storedBefore
+                        : ((Element) all.get(at)).compareKey(key) < 0);
     }
 
     /** Returns the element at a rank, which is either new or comes from a function of its stored rank. */

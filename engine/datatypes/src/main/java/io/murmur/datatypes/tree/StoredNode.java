@@ -48,20 +48,7 @@ final class StoredNode {
 
     /** Searches the elements or children from an index on, with the result of {@link java.util.Arrays#binarySearch}. */
     private int search(int from, byte[] key, ToIntBiFunction<PageReader, byte[]> comparison) {
-        int low = from;
-        int high = index.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            int order = comparison.applyAsInt(readerAt(middle), key);
-            if (order == 0) {
-                return middle;
-            } else if (order < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return -low - 1;
+        return BinarySearch.indexOf(from, index.size(), at -> comparison.applyAsInt(readerAt(at), key));
     }
 
     private Subtree child(int position) {

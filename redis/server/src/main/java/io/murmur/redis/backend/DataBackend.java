@@ -2,12 +2,12 @@ package io.murmur.redis.backend;
 
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.SnapshotRead;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.waiting.KeyWaiters;
-import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.KeyKind;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Ring;
@@ -54,10 +54,10 @@ public interface DataBackend {
     KeyWaiters waiters();
 
     /** Lists one page of the keys that hold a value, in key order. Exactly one of the callbacks runs. */
-    void listKeys(KeyQuery query, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
+    void listKeys(KeysCall call, Executor callerLoop, Consumer<KeyPage> onPage, Consumer<Failure> onFailure);
 
     /** Counts keys, and runs one callback on {@code callerLoop}. */
-    void countKeys(CountQuery query, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure);
+    void countKeys(CountCall call, Executor callerLoop, Consumer<PartialCount> onCount, Consumer<Failure> onFailure);
 
     /** Counts the replicas of a key that hold this version or a later one. */
     CompletableFuture<Integer> countReplicasWithVersion(Key key, int replicas, Version version);
@@ -69,29 +69,6 @@ public interface DataBackend {
      * @return whether all keys were visited
      */
     CompletableFuture<Boolean> visitLocalKeys(String cache, int slot, Predicate<byte[]> visitor);
-
-    /**
-     * A request for a page of keys.
-     *
-     * @param after the key to continue after, or null to start at the beginning
-     * @param limit the maximum page size; deleted keys may count towards it, and the backend may lower it
-     * @param level the consistency level, or null for the cache's read level
-     * @param pattern the glob pattern that keys must match, or null for all keys
-     */
-    record KeyQuery(
-            String cache,
-            SlotSet slots,
-            @Nullable Key after,
-            int limit,
-            @Nullable Consistency level,
-            long deadlineNanos,
-            byte @Nullable [] pattern,
-            KeyKind kind,
-            WaitRecorder waits) {}
-
-    /** A request for the number of keys in some slots. See {@link KeyQuery} for the components. */
-    record CountQuery(
-            String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos, WaitRecorder waits) {}
 
     /**
      * A page of keys.

@@ -129,11 +129,6 @@ public final class CallKeyspace implements Keyspace {
     }
 
     @Override
-    public void delete(CommandCall call, byte[] key, Runnable callback) {
-        run(call, keyspace -> keyspace.delete(call, key, callback));
-    }
-
-    @Override
     public void clear(CommandCall call, Runnable callback) {
         run(call, keyspace -> keyspace.clear(call, callback));
     }

@@ -4,6 +4,9 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
+import io.murmur.cluster.message.SyncRequest;
+import io.murmur.cluster.scan.CountCall;
+import io.murmur.cluster.scan.KeysCall;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.tree.CollectionId;
 import io.murmur.datatypes.tree.MissingPages;
@@ -394,14 +397,6 @@ public final class ClusterKeyspace implements Keyspace {
     }
 
     @Override
-    public void delete(CommandCall call, byte[] key, Runnable callback) {
-        Key of = key(call, key);
-        ClientRequest.Delete delete = new ClientRequest.Delete(
-                0, 0, writeDeadline(call), of, call.levels().write());
-        dispatch(call, delete, reply -> written(call, of, reply, callback));
-    }
-
-    @Override
     public void clear(CommandCall call, Runnable callback) {
         String cache = call.cache().name();
         long deadline = call.nanosForWrite() + Math.max(writeTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
@@ -665,7 +660,7 @@ public final class ClusterKeyspace implements Keyspace {
 
     @Override
     public void count(CommandCall call, SlotSet slots, Consumer<PartialCount> callback) {
-        DataBackend.CountQuery query = new DataBackend.CountQuery(
+        CountCall query = new CountCall(
                 call.cache().name(),
                 slots,
                 call.levels().read(),
@@ -686,15 +681,17 @@ public final class ClusterKeyspace implements Keyspace {
             int limit,
             byte @Nullable [] pattern,
             Consumer<KeyPage> callback) {
-        DataBackend.KeyQuery query = new DataBackend.KeyQuery(
+        KeysCall query = new KeysCall(
                 call.cache().name(),
                 slots,
                 after,
-                limit,
+                Math.min(limit, SyncRequest.MAX_HEADS),
                 call.levels().read(),
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
+                0,
                 pattern,
                 call.keyKind(),
+                0,
                 call.waits());
         data.listKeys(
                 query,

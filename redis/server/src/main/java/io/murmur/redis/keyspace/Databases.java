@@ -1,5 +1,7 @@
 package io.murmur.redis.keyspace;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Database;
 import io.murmur.model.ring.Caches;
@@ -44,9 +46,7 @@ public final class Databases {
      * @throws CommandException if the index is out of range or the database's cache name would be too long
      */
     public CacheSettings get(CacheSettings selected, long index) {
-        if (index < 0 || index >= Database.COUNT) {
-            throw new CommandException("ERR DB index is out of range");
-        }
+        check(index >= 0 && index < Database.COUNT, "ERR DB index is out of range");
         String name = Database.of(selected.name()).sibling((int) index).cache();
         if (!CacheSettings.isValidName(name)) {
             throw new CommandException(

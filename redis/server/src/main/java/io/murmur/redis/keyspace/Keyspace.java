@@ -128,9 +128,6 @@ public interface Keyspace {
      */
     void putAll(CommandCall call, List<byte[]> pairs, long timeToLiveMillis, Runnable callback);
 
-    /** Deletes a key unconditionally. */
-    void delete(CommandCall call, byte[] key, Runnable callback);
-
     /** Removes all keys from the command's cache. The cost does not depend on the number of keys. */
     void clear(CommandCall call, Runnable callback);
 

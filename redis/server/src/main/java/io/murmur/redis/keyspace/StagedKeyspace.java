@@ -417,14 +417,6 @@ public final class StagedKeyspace implements Keyspace, StagingArea {
     }
 
     @Override
-    public void delete(CommandCall call, byte[] key, Runnable callback) {
-        Key used = use(call, key);
-        notifyAfterCommit(call, key, KeyChange.removed(liveCell(used)));
-        remove(used);
-        callback.run();
-    }
-
-    @Override
     public <R> void update(CommandCall call, byte[] key, UpdateFunction<R> change, Consumer<R> callback) {
         callback.accept(applyChange(call, key, change));
     }

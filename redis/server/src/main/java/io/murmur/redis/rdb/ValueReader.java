@@ -194,9 +194,7 @@ final class ValueReader {
     }
 
     private static ScoredMember member(byte[] member, double score) throws DumpException {
-        if (Double.isNaN(score)) {
-            throw DumpException.corrupt();
-        }
+        DumpException.check(!Double.isNaN(score));
         return new ScoredMember(member, score);
     }
 

@@ -28,6 +28,11 @@ public final class CommandException extends RuntimeException {
         }
     }
 
+    /** Fails the command with a syntax error unless its arguments are valid. */
+    public static void checkSyntax(boolean isValid) {
+        check(isValid, SYNTAX);
+    }
+
     /** Returns the error for a wrong number of arguments. */
     public static CommandException arity(String command) {
         return new CommandException("ERR wrong number of arguments for '" + command + "' command");

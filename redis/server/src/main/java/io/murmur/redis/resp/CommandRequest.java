@@ -137,6 +137,13 @@ public final class CommandRequest {
         return number;
     }
 
+    /** Parses an argument like {@link #integer(int)}, and fails with {@code error} unless it is at least {@code min}. */
+    public long integerAtLeast(int index, long min, String error) {
+        long number = integer(arguments[index], error);
+        CommandException.check(number >= min, error);
+        return number;
+    }
+
     /** Parses an integer like {@link #integer(int)}, but fails with the given error text. */
     public static long integer(byte[] argument, String error) {
         int length = argument.length;

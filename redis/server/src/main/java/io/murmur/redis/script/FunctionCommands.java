@@ -1,5 +1,6 @@
 package io.murmur.redis.script;
 
+import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.murmur.model.Glob;
@@ -112,9 +113,7 @@ final class FunctionCommands implements CommandGroup {
         LuaLibrary library = LuaLibrary.parse(code);
         List<LuaFunction> functions =
                 ScriptRunner.withinLimit(staged, limit -> runner.machines().functionsOf(library.text(), limit));
-        if (functions.isEmpty()) {
-            throw new CommandException("ERR No functions registered");
-        }
+        check(!functions.isEmpty(), "ERR No functions registered");
         return library.with(functions);
     }
 
@@ -214,9 +213,7 @@ final class FunctionCommands implements CommandGroup {
             if (!hasCode && request.is(index, "withcode")) {
                 hasCode = true;
             } else if (pattern == null && request.is(index, "libraryname")) {
-                if (++index == request.size()) {
-                    throw new CommandException("ERR library name argument was not given");
-                }
+                check(++index != request.size(), "ERR library name argument was not given");
                 pattern = CommandRequest.glob(lowerCaseBytes(request.text(index)));
             } else {
                 throw new CommandException("ERR Unknown argument " + request.text(index));

@@ -1,5 +1,7 @@
 package io.murmur.redis.script;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.resp.CommandException;
 import java.util.List;
 import java.util.Locale;
@@ -20,9 +22,7 @@ record LuaLibrary(String name, String sha1, byte[] text, List<LuaFunction> funct
      * @throws CommandException if the shebang lacks a valid engine or library name
      */
     static LuaLibrary parse(byte[] code) {
-        if (!Shebang.isPresent(code)) {
-            throw new CommandException("ERR Missing library metadata");
-        }
+        check(Shebang.isPresent(code), "ERR Missing library metadata");
         Shebang shebang = Shebang.of(code);
         if (shebang == null || shebang.tokens().isEmpty()) {
             throw new CommandException("ERR Invalid library metadata");

@@ -1,5 +1,7 @@
 package io.murmur.redis.script;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.resp.CommandException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -43,9 +45,7 @@ record LuaScript(
             throw new CommandException("ERR Invalid script shebang");
         }
         List<String> words = shebang.tokens();
-        if (words.isEmpty()) {
-            throw new CommandException("ERR Invalid engine in script shebang");
-        }
+        check(!words.isEmpty(), "ERR Invalid engine in script shebang");
         if (!words.get(0).equals("#!lua")) {
             throw new CommandException("ERR Unexpected engine in script shebang: " + words.get(0));
         }

@@ -1,5 +1,7 @@
 package io.murmur.redis.script;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.ScriptPlacement;
 import io.murmur.redis.keyspace.StagedKeyspace;
@@ -39,12 +41,8 @@ final class ScriptRunner {
         CommandRequest request = call.request();
         boolean isReadOnly = request.name().endsWith("_ro");
         long count = CommandRequest.integer(request.argument(KEY_COUNT_INDEX), invalidKeyCountError);
-        if (count > request.size() - 1 - KEY_COUNT_INDEX) {
-            throw new CommandException("ERR Number of keys can't be greater than number of args");
-        }
-        if (count < 0) {
-            throw new CommandException("ERR Number of keys can't be negative");
-        }
+        check(count <= request.size() - 1 - KEY_COUNT_INDEX, "ERR Number of keys can't be greater than number of args");
+        check(count >= 0, "ERR Number of keys can't be negative");
         if (isReadOnly && script.access() == LuaScript.Access.WRITE) {
             throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
         }

@@ -1,5 +1,7 @@
 package io.murmur.redis.server;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Limits;
 import io.murmur.redis.command.CommandPermissions;
@@ -62,9 +64,7 @@ final class CommandResolver {
             inner = request.from(overrides.end());
             levels = overrides.applyTo(session.levels());
             command = command(inner);
-            if (command.name().equals(LevelOptions.WITH)) {
-                throw new CommandException("ERR MURMUR WITH cannot be nested");
-            }
+            check(!command.name().equals(LevelOptions.WITH), "ERR MURMUR WITH cannot be nested");
         }
         if (inner.bytes() > Limits.VALUE_CEILING_BYTES && !command.has(Command.Flag.LARGE_VALUES)) {
             checkFlatArguments(inner);

@@ -1,5 +1,7 @@
 package io.murmur.redis.session;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.PageSource;
@@ -197,9 +199,7 @@ public final class CommandCall implements AtomicExecutor.Caller {
      */
     public long nanosForWrite() {
         long now = nanos();
-        if (session.connection().isAbandoned(now)) {
-            throw new CommandException(ABANDONED_ERROR);
-        }
+        check(!session.connection().isAbandoned(now), ABANDONED_ERROR);
         return now;
     }
 

@@ -1,5 +1,7 @@
 package io.murmur.redis.value;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.HashFields;
@@ -60,9 +62,7 @@ public final class RdbValueConverter {
     }
 
     private static TypedValue of(StoredCollection collection, int expectedSize) {
-        if (expectedSize == 0 || collection.size() != expectedSize) {
-            throw new CommandException("ERR Bad data format");
-        }
+        check(expectedSize != 0 && collection.size() == expectedSize, "ERR Bad data format");
         return collection.encode();
     }
 

@@ -222,12 +222,6 @@ public final class InMemoryKeyspace implements Keyspace {
     }
 
     @Override
-    public void delete(CommandCall call, byte[] key, Runnable callback) {
-        cells.remove(name(key));
-        callback.run();
-    }
-
-    @Override
     public void clear(CommandCall call, Runnable callback) {
         if (listError != null) {
             call.fail(listError);

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.admin;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.model.Glob;
 import io.murmur.redis.command.CommandGroup;
@@ -196,9 +197,7 @@ public final class CommandIntrospection implements CommandGroup {
         CommandRequest request = call.request();
         Predicate<Command> filter = command -> true;
         if (request.size() > 2) {
-            if (request.size() != 5 || !request.is(2, "filterby")) {
-                throw CommandException.syntax();
-            }
+            checkSyntax(request.size() == 5 && request.is(2, "filterby"));
             filter = filter(request);
         }
         call.reply(new Reply.Array(known(call).allWithSubcommands().stream()

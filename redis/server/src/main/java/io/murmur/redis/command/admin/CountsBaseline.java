@@ -1,5 +1,6 @@
 package io.murmur.redis.command.admin;
 
+import com.google.common.collect.Maps;
 import io.murmur.redis.backend.CacheCounts;
 import io.murmur.redis.backend.NodeInfo.Usage;
 import java.util.HashMap;
@@ -49,10 +50,6 @@ final class CountsBaseline {
     }
 
     private CompletableFuture<Map<String, CacheCounts>> counts() {
-        return usage.get().thenApply(all -> {
-            Map<String, CacheCounts> counts = new HashMap<>();
-            all.forEach((cache, use) -> counts.put(cache, use.counts()));
-            return counts;
-        });
+        return usage.get().thenApply(all -> new HashMap<>(Maps.transformValues(all, use -> use.counts())));
     }
 }

@@ -96,9 +96,7 @@ public final class HotKeysCommands implements CommandGroup {
 
         private long number(int at, long min, long max, String error) {
             long number = CommandRequest.integer(request.argument(at), error);
-            if (number < min || number > max) {
-                throw new CommandException(error);
-            }
+            check(number >= min && number <= max, error);
             return number;
         }
 
@@ -129,9 +127,7 @@ public final class HotKeysCommands implements CommandGroup {
             BitSet all = new BitSet();
             for (int at = index + 2; at < index + 2 + slotCount; at++) {
                 int slot = (int) number(at, 0, Slots.COUNT - 1, "ERR Invalid or out of range slot");
-                if (all.get(slot)) {
-                    throw new CommandException("ERR duplicate slot number");
-                }
+                check(!all.get(slot), "ERR duplicate slot number");
                 all.set(slot);
             }
             slots = all;
@@ -146,9 +142,7 @@ public final class HotKeysCommands implements CommandGroup {
     }
 
     private void reset(CommandCall call) {
-        if (!hotKeys().reset()) {
-            throw new CommandException("ERR hotkey tracking session in progress, stop tracking first");
-        }
+        check(hotKeys().reset(), "ERR hotkey tracking session in progress, stop tracking first");
         call.reply(Reply.OK);
     }
 

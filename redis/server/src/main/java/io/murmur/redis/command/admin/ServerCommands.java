@@ -1,5 +1,7 @@
 package io.murmur.redis.command.admin;
 
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
@@ -189,9 +191,7 @@ public final class ServerCommands implements CommandGroup {
     private void set(CommandCall call) {
         CommandRequest request = call.request();
         Map<String, String> table = table(call.session());
-        if (request.size() % 2 != 0) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() % 2 == 0);
         Map<String, String> memoryParameters = new TreeMap<>();
         List<String> cacheSettings = new ArrayList<>();
         List<Runnable> localChanges = new ArrayList<>();

@@ -9,7 +9,6 @@ import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
@@ -350,9 +349,7 @@ public final class ClusterCommands implements CommandGroup {
 
     private static int slot(CommandRequest request, String error) {
         long slot = request.integer(2);
-        if (slot < 0 || slot >= Slots.COUNT) {
-            throw new CommandException(error);
-        }
+        check(slot >= 0 && slot < Slots.COUNT, error);
         return (int) slot;
     }
 }

@@ -1,5 +1,8 @@
 package io.murmur.redis.command.connection;
 
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.command.CommandSupport;
@@ -164,9 +167,7 @@ public final class ClientCommands implements CommandGroup {
                     killed -> call.reply(killed > 0 ? Reply.OK : new Reply.Failed("ERR No such client")));
             return;
         }
-        if (request.size() % 2 != 0) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() % 2 == 0);
         Predicate<ClientInfo> matcher = client -> true;
         boolean skipsMe = true;
         for (int index = 2; index < request.size(); index += 2) {
@@ -202,9 +203,7 @@ public final class ClientCommands implements CommandGroup {
 
     private static long positive(byte[] word, String noInteger, String tooSmall) {
         long number = CommandRequest.integer(word, noInteger);
-        if (number <= 0) {
-            throw new CommandException(tooSmall);
-        }
+        check(number > 0, tooSmall);
         return number;
     }
 

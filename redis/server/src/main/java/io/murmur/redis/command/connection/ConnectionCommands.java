@@ -1,6 +1,7 @@
 package io.murmur.redis.command.connection;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.model.ring.Caches;
 import io.murmur.protocol.WireCredentials;
@@ -99,9 +100,7 @@ public final class ConnectionCommands implements CommandGroup {
         if (!call.isStaged() && !name.matches("-?\\d+")) {
             session.selectCache(CommandSupport.cache(name, caches));
         } else if (!Databases.isCurrent(call, call.request().integer(1))) {
-            if (call.isStaged()) {
-                throw new CommandException("ERR a script can select only the database in which it was started");
-            }
+            check(!call.isStaged(), "ERR a script can select only the database in which it was started");
             session.selectCache(databases.get(session.cache(), call.request().integer(1)));
         }
         call.reply(Reply.OK);
@@ -174,7 +173,7 @@ public final class ConnectionCommands implements CommandGroup {
 
     private void auth(CommandCall call) {
         CommandRequest request = call.request();
-        check(request.size() <= 3, CommandException.SYNTAX);
+        checkSyntax(request.size() <= 3);
         Runnable callback = () -> call.reply(Reply.OK);
         if (request.size() == 3) {
             logIn(call, request.text(1), request.text(2), callback);

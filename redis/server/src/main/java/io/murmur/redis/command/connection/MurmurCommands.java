@@ -1,5 +1,8 @@
 package io.murmur.redis.command.connection;
 
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.model.Consistency;
 import io.murmur.model.ring.Caches;
 import io.murmur.redis.backend.RedisTopology;
@@ -46,12 +49,8 @@ public final class MurmurCommands implements CommandGroup {
             session.resetLevels();
         } else {
             LevelOptions requested = LevelOptions.of(request, 2);
-            if (requested.end() != request.size()) {
-                throw CommandException.syntax();
-            }
-            if (Consistency.ANY.equals(requested.read())) {
-                throw new CommandException("ERR level ANY is for writes; read at ONE or above");
-            }
+            checkSyntax(requested.end() == request.size());
+            check(!Consistency.ANY.equals(requested.read()), "ERR level ANY is for writes; read at ONE or above");
             session.setLevels(requested.applyTo(session.levels()));
         }
         call.reply(Reply.OK);

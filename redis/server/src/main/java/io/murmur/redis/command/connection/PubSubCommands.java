@@ -1,5 +1,6 @@
 package io.murmur.redis.command.connection;
 
+import static io.murmur.redis.resp.CommandException.check;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.cluster.message.Publication;
@@ -7,7 +8,6 @@ import io.murmur.model.Glob;
 import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.pubsub.Channels;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
@@ -110,9 +110,7 @@ public final class PubSubCommands implements CommandGroup {
     private void publish(CommandCall call, boolean isSharded) {
         CommandRequest request = call.request();
         Publication message = new Publication(isSharded, request.argument(1), request.argument(2));
-        if (message.isTooLong()) {
-            throw new CommandException("ERR a channel name is limited to 1 MiB, and a message to 8 MiB");
-        }
+        check(!message.isTooLong(), "ERR a channel name is limited to 1 MiB, and a message to 8 MiB");
         if (call.isStaged()) {
             call.afterCommit(() -> {
                 channels.get().publish(message);

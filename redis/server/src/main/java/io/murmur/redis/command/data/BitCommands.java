@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.collection.StringValue;
 import io.murmur.model.Key;
@@ -96,9 +97,7 @@ public final class BitCommands implements CommandGroup {
 
     private void count(CommandCall call) {
         CommandRequest request = call.request();
-        if (request.size() == 3 || request.size() > 5) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() != 3 && request.size() <= 5);
         Bits.Range part = request.size() == 2
                 ? Bits.Range.WHOLE
                 : new Bits.Range(request.integer(2), request.integer(3), isInBits(request, 4), true);
@@ -109,9 +108,7 @@ public final class BitCommands implements CommandGroup {
         if (index >= request.size() || request.is(index, "BYTE")) {
             return false;
         }
-        if (!request.is(index, "BIT")) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.is(index, "BIT"));
         return true;
     }
 
@@ -121,9 +118,7 @@ public final class BitCommands implements CommandGroup {
         if (bit != 0 && bit != 1) {
             throw new CommandException("ERR The bit argument must be 1 or 0.");
         }
-        if (request.size() > 6) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() <= 6);
         boolean hasEnd = request.size() > 4;
         Bits.Range part = new Bits.Range(
                 request.size() > 3 ? request.integer(3) : 0,

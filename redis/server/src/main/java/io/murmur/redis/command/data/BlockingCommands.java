@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.ListCommands.bulk;
 import static io.murmur.redis.command.data.ListCommands.isLeft;
+import static io.murmur.redis.resp.CommandException.check;
 
 import io.murmur.datatypes.collection.ElementList;
 import io.murmur.datatypes.collection.ScoredMembers;
@@ -71,9 +72,7 @@ final class BlockingCommands implements CommandGroup {
         if (seconds == null || seconds > Long.MAX_VALUE / 1000.0) {
             throw new CommandException("ERR timeout is not a float or out of range");
         }
-        if (seconds < 0) {
-            throw new CommandException("ERR timeout is negative");
-        }
+        check(seconds >= 0, "ERR timeout is negative");
         return seconds == 0 ? Long.MAX_VALUE : (long) Math.ceil(seconds * 1000);
     }
 

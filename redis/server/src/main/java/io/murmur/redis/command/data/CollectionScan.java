@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.NamedElements;
 import io.murmur.datatypes.collection.ScanPage;
@@ -35,9 +37,7 @@ final class CollectionScan {
                 glob = CommandRequest.glob(request.argument(++index));
             } else if (hasNext && request.is(index, "COUNT")) {
                 count = request.integer(++index);
-                if (count < 1) {
-                    throw CommandException.syntax();
-                }
+                checkSyntax(count >= 1);
             } else if (request.is(index, "NOVALUES") && request.name().equals("hscan")) {
                 hasNoValues = true;
             } else {

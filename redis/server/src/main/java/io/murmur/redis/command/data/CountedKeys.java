@@ -1,5 +1,8 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import java.util.List;
@@ -18,14 +21,8 @@ record CountedKeys(List<byte[]> keys, int end) {
      * @param tooMany the error if the request has fewer keys than that number
      */
     static CountedKeys of(CommandRequest request, int index, String tooMany) {
-        String error = "ERR numkeys should be greater than 0";
-        long count = CommandRequest.integer(request.argument(index), error);
-        if (count < 1) {
-            throw new CommandException(error);
-        }
-        if (count > request.size() - index - 1) {
-            throw new CommandException(tooMany);
-        }
+        long count = request.integerAtLeast(index, 1, "ERR numkeys should be greater than 0");
+        check(count <= request.size() - index - 1, tooMany);
         int end = index + 1 + (int) count;
         return new CountedKeys(request.arguments(index + 1).subList(0, (int) count), end);
     }
@@ -44,12 +41,7 @@ record CountedKeys(List<byte[]> keys, int end) {
      * @throws CommandException if it is not a positive integer
      */
     static long parseCount(CommandRequest request, int index) {
-        String error = "ERR count should be greater than 0";
-        long count = CommandRequest.integer(request.argument(index), error);
-        if (count < 1) {
-            throw new CommandException(error);
-        }
-        return count;
+        return request.integerAtLeast(index, 1, "ERR count should be greater than 0");
     }
 
     /**
@@ -63,14 +55,8 @@ record CountedKeys(List<byte[]> keys, int end) {
             if (ignoredOption != null && request.is(at, ignoredOption)) {
                 continue;
             }
-            if (at + 1 == request.size() || !request.is(at, "LIMIT")) {
-                throw CommandException.syntax();
-            }
-            String error = "ERR LIMIT can't be negative";
-            limit = CommandRequest.integer(request.argument(++at), error);
-            if (limit < 0) {
-                throw new CommandException(error);
-            }
+            checkSyntax(at + 1 != request.size() && request.is(at, "LIMIT"));
+            limit = request.integerAtLeast(++at, 0, "ERR LIMIT can't be negative");
         }
         return limit;
     }

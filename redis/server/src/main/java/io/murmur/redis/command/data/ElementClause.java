@@ -65,9 +65,7 @@ enum ElementClause {
             if (elements != null) {
                 throw new CommandException("ERR " + name() + " keyword specified multiple times");
             }
-            if (at + 1 == request.size()) {
-                throw new CommandException(countError);
-            }
+            check(at + 1 != request.size(), countError);
             long count = count(request, at + 1, countError);
             check(count * argsPerElement <= request.size() - at - 2, "ERR wrong number of arguments");
             elements = request.arguments(at + 2).subList(0, (int) count * argsPerElement);
@@ -80,10 +78,6 @@ enum ElementClause {
     }
 
     private static long count(CommandRequest request, int index, String error) {
-        long count = CommandRequest.integer(request.argument(index), error);
-        if (count < 1) {
-            throw new CommandException(error);
-        }
-        return Math.min(count, Integer.MAX_VALUE);
+        return Math.min(request.integerAtLeast(index, 1, error), Integer.MAX_VALUE);
     }
 }

@@ -1,5 +1,8 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.geo.GeoMatch;
@@ -43,9 +46,7 @@ final class GeoArea {
             case "BYBOX" -> 3;
             default -> throw CommandException.syntax();
         };
-        if (index + count > request.size()) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(index + count <= request.size());
         if (option.startsWith("FROM") || option.equals("BYPOLYGON")) {
             centerOption = exclusive(centerOption, option);
         }
@@ -71,9 +72,7 @@ final class GeoArea {
 
     private void parseCircle(int index) {
         double radius = GeoFormat.length(request, index, "radius");
-        if (radius < 0) {
-            throw new CommandException("ERR radius cannot be negative");
-        }
+        check(radius >= 0, "ERR radius cannot be negative");
         unitMeters = GeoFormat.unit(request, index + 1);
         shapeAround = point -> new GeoShape.Circle(point, radius * unitMeters);
     }
@@ -81,9 +80,7 @@ final class GeoArea {
     private void parseBox(int index) {
         double width = GeoFormat.length(request, index, "width");
         double height = GeoFormat.length(request, index + 1, "height");
-        if (width < 0 || height < 0) {
-            throw new CommandException("ERR height or width cannot be negative");
-        }
+        check(width >= 0 && height >= 0, "ERR height or width cannot be negative");
         unitMeters = GeoFormat.unit(request, index + 2);
         shapeAround = point -> new GeoShape.Box(point, width * unitMeters, height * unitMeters);
     }

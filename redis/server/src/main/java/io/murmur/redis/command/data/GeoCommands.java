@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.geo.GeoPoint;
@@ -82,9 +84,7 @@ final class GeoCommands implements CommandGroup {
 
     private void distance(CommandCall call) {
         CommandRequest request = call.request();
-        if (request.size() > 5) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() <= 5);
         double unitMeters = request.size() == 5 ? GeoFormat.unit(request, 4) : 1;
         sets.read(call, set -> {
             Double from = set.score(new BinaryString(request.argument(2)));

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
@@ -105,12 +106,6 @@ final class GeoQuery {
             }
         }
         return index;
-    }
-
-    private static void checkSyntax(boolean isValid) {
-        if (!isValid) {
-            throw CommandException.syntax();
-        }
     }
 
     private boolean hasDetails() {

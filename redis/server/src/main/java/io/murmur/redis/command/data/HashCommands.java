@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.ListCommands.bulk;
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.collect.Lists;
@@ -207,15 +208,10 @@ public final class HashCommands implements CommandGroup {
     private void randomFields(CommandCall call) {
         CommandRequest request = call.request();
         boolean withValues = request.size() == 4 && request.is(3, "WITHVALUES");
-        if (request.size() > 4 || (request.size() == 4 && !withValues)) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() < 4 || withValues);
         RandomChoice choice = new RandomChoice(call, random);
         if (request.size() == 2) {
-            hashes.read(call, hash -> {
-                List<BinaryString> picked = choice.of(hash, 1);
-                return picked.isEmpty() ? Reply.NIL : bulk(picked.get(0));
-            });
+            hashes.read(call, choice::one);
             return;
         }
         long count = RandomChoice.count(request, 2, withValues);

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
 import io.murmur.datatypes.collection.StringValue;
@@ -154,9 +156,7 @@ final class HyperLogLogCommands implements CommandGroup {
         }
         StringValue string = StringValue.of(cell, keyspace.pages(call, key));
         HyperLogLog sketch = decode(string.read(0, Math.min(string.size(), MAX_BYTES)));
-        if (string.size() > MAX_BYTES) {
-            throw new CommandException(CORRUPT);
-        }
+        check(string.size() <= MAX_BYTES, CORRUPT);
         return sketch;
     }
 

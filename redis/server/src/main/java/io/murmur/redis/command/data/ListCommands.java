@@ -187,9 +187,9 @@ public final class ListCommands implements CommandGroup {
                                     + " or use negative to start from the end of the list");
                 }
             } else if (request.is(at, "COUNT")) {
-                count = notNegative(request, at + 1, "ERR COUNT can't be negative");
+                count = request.integerAtLeast(at + 1, 0, "ERR COUNT can't be negative");
             } else if (request.is(at, "MAXLEN")) {
-                max = notNegative(request, at + 1, "ERR MAXLEN can't be negative");
+                max = request.integerAtLeast(at + 1, 0, "ERR MAXLEN can't be negative");
             } else {
                 throw CommandException.syntax();
             }
@@ -206,14 +206,6 @@ public final class ListCommands implements CommandGroup {
                     .toList();
             return hasCount ? new Reply.Array(positions) : positions.isEmpty() ? Reply.NIL : positions.get(0);
         });
-    }
-
-    private static long notNegative(CommandRequest request, int position, String error) {
-        long number = CommandRequest.integer(request.argument(position), error);
-        if (number < 0) {
-            throw new CommandException(error);
-        }
-        return number;
     }
 
     private void move(CommandCall call, ElementMove move) {

@@ -60,4 +60,10 @@ final class RandomChoice {
         distinct.forEach(name -> rows.put(name, List.of(ListCommands.bulk(name), toValue.apply(name))));
         return new Reply.Rows(names.stream().map(rows::get).toList());
     }
+
+    /** Returns the reply of a command without a count: one element, or nil if the collection is empty. */
+    Reply one(NamedElements collection) {
+        List<BinaryString> picked = of(collection, 1);
+        return picked.isEmpty() ? Reply.NIL : ListCommands.bulk(picked.getFirst());
+    }
 }

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.data;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.murmur.model.CacheSettings;
@@ -109,9 +110,7 @@ public final class ScanCommands implements CommandGroup {
                 scan.slots = SlotSet.range(cursor.slot(), cursor.slot());
             } else if (request.is(index, "COUNT")) {
                 long count = request.integer(index + 1);
-                if (count < 1) {
-                    throw CommandException.syntax();
-                }
+                checkSyntax(count >= 1);
                 scan.count = (int) Math.min(count, MAX_COUNT);
             } else if (request.is(index, "MATCH")) {
                 scan.pattern = CommandRequest.glob(request.argument(index + 1)).pattern();

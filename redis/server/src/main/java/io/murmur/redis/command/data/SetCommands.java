@@ -2,6 +2,7 @@ package io.murmur.redis.command.data;
 
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.words;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.MemberSet;
@@ -9,7 +10,6 @@ import io.murmur.redis.command.CommandGroup;
 import io.murmur.redis.command.CommandHandlers;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.Selection;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
@@ -100,9 +100,7 @@ public final class SetCommands implements CommandGroup {
 
     private void pop(CommandCall call) {
         CommandRequest request = call.request();
-        if (request.size() > 3) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() <= 3);
         RandomChoice choice = new RandomChoice(call, random);
         if (request.size() == 2) {
             sets.update(call, set -> {
@@ -124,27 +122,15 @@ public final class SetCommands implements CommandGroup {
 
     /** Parses a non-negative integer argument. */
     static long nonNegative(CommandRequest request, int index) {
-        String error = "ERR value is out of range, must be positive";
-        long number = CommandRequest.integer(request.argument(index), error);
-        if (number < 0) {
-            throw new CommandException(error);
-        }
-        return number;
+        return request.integerAtLeast(index, 0, "ERR value is out of range, must be positive");
     }
 
     private void randomMembers(CommandCall call) {
         CommandRequest request = call.request();
-        if (request.size() > 3) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() <= 3);
         RandomChoice choice = new RandomChoice(call, random);
         if (request.size() == 2) {
-            sets.read(call, set -> {
-                List<BinaryString> picked = choice.of(set, 1);
-                return picked.isEmpty()
-                        ? Reply.NIL
-                        : new Reply.Bulk(picked.get(0).bytes());
-            });
+            sets.read(call, choice::one);
             return;
         }
         long count = RandomChoice.count(request, 2, false);

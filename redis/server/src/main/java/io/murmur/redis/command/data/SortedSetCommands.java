@@ -3,6 +3,7 @@ package io.murmur.redis.command.data;
 import static io.murmur.redis.command.data.HashCommands.word;
 import static io.murmur.redis.command.data.HashCommands.words;
 import static io.murmur.redis.command.data.ListCommands.bulk;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.RankRange;
@@ -120,9 +121,7 @@ public final class SortedSetCommands implements CommandGroup {
 
     private void pop(CommandCall call, boolean isMin) {
         CommandRequest request = call.request();
-        if (request.size() > 3) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() <= 3);
         boolean isOne = request.size() == 2;
         long count = isOne ? 1 : SetCommands.nonNegative(request, 2);
         sets.update(call, set -> {
@@ -199,9 +198,7 @@ public final class SortedSetCommands implements CommandGroup {
     private void randomMembers(CommandCall call) {
         CommandRequest request = call.request();
         boolean withScores = request.size() == 4 && request.is(3, "WITHSCORES");
-        if (request.size() > 4 || (request.size() == 4 && !withScores)) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() < 4 || withScores);
         long count = request.size() == 2 ? 1 : RandomChoice.count(request, 2, withScores);
         RandomChoice choice = new RandomChoice(call, random);
         sets.read(call, set -> {

@@ -1,5 +1,7 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.RankRange;
 import io.murmur.datatypes.collection.ScoredMembers;
@@ -70,9 +72,7 @@ public final class SortedSetMoves implements CommandGroup {
         if (request.size() == index) {
             return defaultCount;
         }
-        if (request.size() != index + 2 || !request.is(index, "COUNT")) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(request.size() == index + 2 && request.is(index, "COUNT"));
         return CountedKeys.parseCount(request, index + 1);
     }
 
@@ -120,11 +120,7 @@ public final class SortedSetMoves implements CommandGroup {
         if (index >= request.size()) {
             throw CommandException.arity(request.name());
         }
-        String error = "ERR Number of members must be a positive integer";
-        long count = CommandRequest.integer(request.argument(index), error);
-        if (count < 1) {
-            throw new CommandException(error);
-        }
+        long count = request.integerAtLeast(index, 1, "ERR Number of members must be a positive integer");
         if (count > request.size() - index - 1) {
             throw new CommandException("ERR The `num-members` parameter must match the number of arguments");
         }

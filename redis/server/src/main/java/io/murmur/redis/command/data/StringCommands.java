@@ -412,9 +412,7 @@ public final class StringCommands implements CommandGroup {
         CommandRequest request = call.request();
         String invalid = "ERR invalid numkeys value";
         long count = CommandRequest.integer(request.argument(1), invalid);
-        if (count < 1 || count > Integer.MAX_VALUE) {
-            throw new CommandException(invalid);
-        }
+        check(count >= 1 && count <= Integer.MAX_VALUE, invalid);
         check(count * 2 + 2 <= request.size(), "ERR wrong number of key-value pairs");
         int end = (int) count * 2 + 2;
         SetOptions options = SetOptions.parseMsetex(request, end, request.size());

@@ -1,5 +1,8 @@
 package io.murmur.redis.command.data;
 
+import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
+
 import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.datatypes.collection.ScoredMembers;
 import io.murmur.datatypes.collection.ScoredMembers.Scored;
@@ -34,9 +37,7 @@ final class ZaddOperation {
             index++;
         }
         int left = request.size() - index;
-        if (left == 0 || left % 2 != 0) {
-            throw CommandException.syntax();
-        }
+        checkSyntax(left != 0 && left % 2 == 0);
         if (parsed.onlyNew && parsed.onlyExisting) {
             throw new CommandException("ERR XX and NX options at the same time are not compatible");
         }
@@ -78,9 +79,7 @@ final class ZaddOperation {
     static double increment(ScoredMembers set, BinaryString member, double delta) {
         Double previous = set.score(member);
         double next = previous == null ? delta : previous + delta;
-        if (Double.isNaN(next)) {
-            throw new CommandException("ERR resulting score is not a number (NaN)");
-        }
+        check(!Double.isNaN(next), "ERR resulting score is not a number (NaN)");
         set.put(member, next);
         return next;
     }

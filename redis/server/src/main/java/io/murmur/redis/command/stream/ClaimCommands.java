@@ -1,6 +1,7 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static io.murmur.redis.resp.Reply.array;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
@@ -112,7 +113,7 @@ final class ClaimCommands {
                 if (request.is(index, "JUSTID")) {
                     isIdOnly = true;
                 } else {
-                    check(request.is(index, "COUNT") && index + 1 < request.size(), CommandException.SYNTAX);
+                    checkSyntax(request.is(index, "COUNT") && index + 1 < request.size());
                     String error = "ERR COUNT must be > 0";
                     count = CommandRequest.integer(request.argument(++index), error);
                     check(count > 0 && count <= MAX_COUNT, error);

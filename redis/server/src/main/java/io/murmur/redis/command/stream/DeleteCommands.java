@@ -1,11 +1,11 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamId;
-import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.CommandCall;
@@ -93,9 +93,7 @@ final class DeleteCommands {
             int count = 0;
             for (int index = firstIndex; index < request.size(); index++) {
                 if (request.is(index, "IDS") && index + 1 < request.size()) {
-                    String error = "ERR Number of IDs must be a positive integer";
-                    long number = CommandRequest.integer(request.argument(index + 1), error);
-                    check(number > 0, error);
+                    long number = request.integerAtLeast(index + 1, 1, "ERR Number of IDs must be a positive integer");
                     firstIdIndex = index + 2;
                     check(
                             number <= request.size() - firstIdIndex,
@@ -103,9 +101,9 @@ final class DeleteCommands {
                     count = (int) number;
                     index += count + 1;
                 } else {
-                    check(policy == null, CommandException.SYNTAX);
+                    checkSyntax(policy == null);
                     policy = ReferencePolicy.at(request, index);
-                    check(policy != null, CommandException.SYNTAX);
+                    checkSyntax(policy != null);
                 }
             }
             return new Deletion(

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamEntry;
@@ -100,7 +101,7 @@ final class EntryCommands {
     private static long rangeLimit(CommandRequest request) {
         long limit = Long.MAX_VALUE;
         for (int index = 4; index < request.size(); index += 2) {
-            check(request.is(index, "COUNT") && index + 1 < request.size(), CommandException.SYNTAX);
+            checkSyntax(request.is(index, "COUNT") && index + 1 < request.size());
             limit = Math.max(0, request.integer(index + 1));
         }
         return limit;
@@ -134,12 +135,12 @@ final class EntryCommands {
         StreamId maxDeleted = StreamId.MIN;
         long entriesAdded = -1;
         for (int index = 3; index < request.size(); index += 2) {
-            check(index + 1 < request.size(), CommandException.SYNTAX);
+            checkSyntax(index + 1 < request.size());
             if (request.is(index, "ENTRIESADDED")) {
                 entriesAdded = request.integer(index + 1);
                 check(entriesAdded >= 0, "ERR entries_added must be positive");
             } else {
-                check(request.is(index, "MAXDELETEDID"), CommandException.SYNTAX);
+                checkSyntax(request.is(index, "MAXDELETEDID"));
                 maxDeleted = StreamArguments.id(request, index + 1);
                 check(
                         !maxDeleted.isAfter(lastId),

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 import static io.murmur.redis.resp.Reply.array;
 
 import io.murmur.datatypes.stream.ConsumerGroup;
@@ -74,9 +75,7 @@ final class PendingCommands {
             for (int index = 4; index < request.size(); index++) {
                 boolean hasValue = index + 1 < request.size();
                 if (hasValue && request.is(index, "IDS")) {
-                    String error = "ERR numids must be a positive integer";
-                    long number = CommandRequest.integer(request.argument(index + 1), error);
-                    check(number > 0, error);
+                    long number = request.integerAtLeast(index + 1, 1, "ERR numids must be a positive integer");
                     firstIdIndex = index + 2;
                     check(number <= request.size() - firstIdIndex, "ERR number of IDs doesn't match numids");
                     count = (int) number;
@@ -139,7 +138,7 @@ final class PendingCommands {
         CommandRequest request = call.request();
         boolean hasIdle = request.is(3, "IDLE");
         int start = hasIdle ? 5 : 3;
-        check(request.size() >= start + 3 && request.size() <= 9, CommandException.SYNTAX);
+        checkSyntax(request.size() >= start + 3 && request.size() <= 9);
         long minIdleMillis = hasIdle ? request.integer(4) : 0;
         long limit = request.integer(start + 2);
         StreamId first = StreamArguments.rangeStart(request, start);

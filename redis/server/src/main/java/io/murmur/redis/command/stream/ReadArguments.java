@@ -1,6 +1,7 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
@@ -60,7 +61,7 @@ record ReadArguments(
                 groupIndex = index + 1;
                 index += 2;
             } else {
-                check(request.is(index, "NOACK"), CommandException.SYNTAX);
+                checkSyntax(request.is(index, "NOACK"));
                 check(hasGroup, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.");
                 needsAck = false;
             }

@@ -1,6 +1,7 @@
 package io.murmur.redis.command.stream;
 
 import static io.murmur.redis.resp.CommandException.check;
+import static io.murmur.redis.resp.CommandException.checkSyntax;
 
 import io.murmur.datatypes.stream.EntryStream;
 import io.murmur.datatypes.stream.StreamId;
@@ -47,7 +48,7 @@ final class TrimOptions {
                 throw new CommandException("ERR idempotent producers are not supported; remove the option "
                         + request.truncated(index) + ", or use explicit IDs to detect repeated entries");
             } else {
-                check(isAdd, CommandException.SYNTAX);
+                checkSyntax(isAdd);
                 break;
             }
         }

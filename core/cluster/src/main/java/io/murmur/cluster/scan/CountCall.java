@@ -1,4 +1,4 @@
-package io.murmur.quorum.read;
+package io.murmur.cluster.scan;
 
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;
@@ -12,10 +12,4 @@ import org.jspecify.annotations.Nullable;
  * @param deadlineNanos the deadline of the first query, on the monotonic clock; each further query has as much time
  */
 public record CountCall(
-        String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos, WaitRecorder waits) {
-
-    /** Creates a request whose waits are not recorded. */
-    public CountCall(String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos) {
-        this(cache, slots, level, deadlineNanos, WaitRecorder.NONE);
-    }
-}
+        String cache, SlotSet slots, @Nullable Consistency level, long deadlineNanos, WaitRecorder waits) {}

@@ -1,4 +1,4 @@
-package io.murmur.quorum.read;
+package io.murmur.cluster.scan;
 
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.model.Consistency;

@@ -1,0 +1,20 @@
+package io.murmur.model;
+
+import java.util.zip.CRC32C;
+
+/** Computes the checksums of values and files. Thread-safe. */
+public final class Checksums {
+
+    private Checksums() {}
+
+    public static int crc32c(byte[] bytes) {
+        return crc32c(bytes, 0, bytes.length);
+    }
+
+    /** Returns the CRC-32C of the bytes from index {@code from}, inclusive, to {@code to}, exclusive. */
+    public static int crc32c(byte[] bytes, int from, int to) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, from, to - from);
+        return (int) crc.getValue();
+    }
+}
