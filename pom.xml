@@ -1116,6 +1116,22 @@
       </build>
     </profile>
     <profile>
+      <!-- The compiler plugins of the profile "lint", as dependencies whose class path .ci/stages can resolve. -->
+      <id>lint-tools</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- Records the coverage of all modules' tests in one file. Used by .ci/coverage, which writes the report. -->
       <id>coverage</id>
       <build>
