@@ -15,7 +15,6 @@ import io.murmur.storage.file.FileDisk;
 import io.murmur.storage.identity.NodeIdFile;
 import io.murmur.transport.SystemClock;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,9 +165,6 @@ class RejoinTest {
     private static Disk failingAfter(int renames, Disk disk) {
         AtomicInteger remaining = new AtomicInteger(renames);
         return Reflection.newProxy(Disk.class, (proxy, method, arguments) -> {
-            if (method.isDefault()) {
-                return InvocationHandler.invokeDefault(proxy, method, arguments);
-            }
             if (method.getName().equals("rename") && remaining.getAndDecrement() == 0) {
                 throw new IOException("crash");
             }
