@@ -34,7 +34,7 @@ class DashboardScreenshotsTest {
     private static final int NODES = 6;
     private static final int KILLED = 4;
 
-    /** Time to let the plots fill, because they start empty when the dashboard opens. */
+    /** Time to let the plots fill. */
     private static final int PLOT_SECONDS = Integer.getInteger("pictures.seconds", 10);
 
     @TempDir
@@ -116,7 +116,7 @@ class DashboardScreenshotsTest {
                 browser.await(
                         "all nodes report requests",
                         "[...document.querySelectorAll('#nodes li"
-                                + " .value:first-of-type')].every(value => value.textContent !== '0')");
+                                + " .metric:first-of-type .value')].every(value => value.textContent !== '0')");
                 Await.until(
                         "the plots have data",
                         Duration.ofSeconds(PLOT_SECONDS + 20L),
@@ -124,9 +124,8 @@ class DashboardScreenshotsTest {
                 takeScreenshots(browser, "well");
 
                 cluster.kill(KILLED);
-                browser.awaitText("#log", "e is suspect");
                 browser.awaitText("#nodes", "dead");
-                assertThat(browser.text("#log")).contains("e is dead");
+                browser.awaitText("#log", "e is dead");
                 assertThat(browser.count("#ring .own.away")).isEqualTo(1);
                 browser.await("hints are shown", "document.getElementById('figure-hints').textContent !== '0'");
                 browser.click("#lookup-key");

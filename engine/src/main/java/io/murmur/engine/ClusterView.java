@@ -34,7 +34,8 @@ public record ClusterView(
     /** Time after which an undiscovered node counts as dead. Exceeds gossip propagation and failure detection times. */
     public static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(30);
 
-    private Optional<EndpointView> endpoint(NodeId node) {
+    /** Returns the gossip state of a node, or nothing if gossip has not discovered it. */
+    public Optional<EndpointView> endpoint(NodeId node) {
         return endpoints.stream()
                 .filter(endpoint -> endpoint.state().digest().node().equals(node))
                 .findAny();

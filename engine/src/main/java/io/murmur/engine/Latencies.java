@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -31,6 +32,8 @@ public final class Latencies {
         CLEAR,
         GET_RING
     }
+
+    private static final Set<String> CLIENT_FAILURES = Set.of("bad-request", "forbidden", "stale-ring");
 
     private final Map<Operation, DurationHistogram> histograms = new EnumMap<>(Operation.class);
     private final Map<String, Long> failures = new TreeMap<>();
@@ -136,12 +139,21 @@ public final class Latencies {
         other.failures.forEach((name, count) -> failures.merge(name, count, Long::sum));
     }
 
-    /** Returns the latencies recorded since an earlier snapshot, without failure counts. */
+    /** Returns the latencies and failures recorded since an earlier snapshot. */
     public Latencies since(Latencies earlier) {
         Latencies since = new Latencies();
         histograms.forEach(
                 (operation, now) -> since.histogram(operation).add(now).subtract(earlier.histogram(operation)));
+        failures.forEach((name, count) -> since.failures.put(name, count - earlier.failures.getOrDefault(name, 0L)));
         return since;
+    }
+
+    /** Returns the number of failed requests, excluding those that the client has caused. */
+    public long errors() {
+        return failures.entrySet().stream()
+                .filter(failure -> !CLIENT_FAILURES.contains(failure.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     /** Returns the number of requests, excluding ring lookups. */

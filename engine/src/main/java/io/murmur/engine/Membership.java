@@ -641,8 +641,10 @@ public final class Membership {
     }
 
     /** Publishes this node's load statistics through gossip. */
-    public void load(EndpointLoad load) {
+    public void load(EndpointLoad measured) {
         if (gossiper != null) {
+            boolean allowsVitals = previousRing != null && previousRing.version() >= ClusterVersion.V6;
+            EndpointLoad load = allowsVitals ? measured : measured.withoutVitals();
             BootstrapProgress progress = bootstrap.progress();
             gossiper.load(progress == null ? load : load.withPartitionsCaughtUp(progress.partitionsDone()));
         }

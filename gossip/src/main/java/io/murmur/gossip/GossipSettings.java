@@ -26,7 +26,8 @@ public record GossipSettings(
             Duration.ofSeconds(1),
             8 << 10,
             Duration.ofSeconds(60),
-            Duration.ofSeconds(5),
+            // Shorter than the 5 s between two measurements, so that none is skipped.
+            Duration.ofSeconds(4),
             100,
             FailureDetectorSettings.DEFAULT);
 }

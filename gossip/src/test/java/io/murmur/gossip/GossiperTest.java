@@ -131,8 +131,8 @@ class GossiperTest {
     }
 
     @Test
-    void publishesChangedLoadEveryFiveSeconds() {
-        assertThat(countLoadUpdates(60)).isBetween(11L, 12L);
+    void publishesChangedLoadEveryFourSeconds() {
+        assertThat(countLoadUpdates(60)).isBetween(14L, 15L);
         assertThat(fixture.gossiper.localState().attributes().load().storedBytes())
                 .isBetween(55L, 60L);
 
@@ -148,7 +148,7 @@ class GossiperTest {
         }
         fixture.advanceSeconds(2);
 
-        assertThat(countLoadUpdates(60)).isBetween(2L, 3L);
+        assertThat(countLoadUpdates(60)).isBetween(3L, 4L);
     }
 
     /** Changes the load every second, and returns how many updates were published. */
@@ -162,7 +162,7 @@ class GossiperTest {
     }
 
     private static EndpointLoad stored(long bytes) {
-        return new EndpointLoad(bytes, 0, 0, 0, 0);
+        return new EndpointLoad(bytes, 0, 0, 0, 0, null);
     }
 
     // ---- generations

@@ -9,6 +9,7 @@ import io.murmur.engine.EngineShard;
 import io.murmur.engine.EngineTestHooks;
 import io.murmur.engine.HotKeyRecorder;
 import io.murmur.engine.Receiver;
+import io.murmur.inspect.ClusterHistory;
 import io.murmur.inspect.ClusterInspector;
 import io.murmur.inspect.DamageQuery;
 import io.murmur.inspect.HotKeysQuery;
@@ -144,6 +145,7 @@ public final class Node implements NodeView, AutoCloseable {
     private final NodeKeyEvents keyEvents;
     private final ClusterInspector inspector;
     private final SlowLog slowLog;
+    private final ClusterHistory history;
     private final Readiness readiness;
     private final ShardLinks shardLinks = new ShardLinks();
     private final List<EventLoop> shardLoops = new ArrayList<>();
@@ -242,6 +244,7 @@ public final class Node implements NodeView, AutoCloseable {
             httpLoop().scheduleWithFixedDelay(requestBytes::grantWaiters, 0, MEMORY_POLL_MILLIS, TimeUnit.MILLISECONDS);
             this.readiness = new Readiness(caches, self, engine, control, monitorDisk(), httpWorker, stopping::get);
             this.cacheAdmin = new CacheAdmin(engine, caches, clock, httpLoop());
+            this.history = new ClusterHistory(configuration.name(), engine.clock());
             this.inspector = newInspector();
             registerQueries();
             if (security != null) {
@@ -310,11 +313,12 @@ public final class Node implements NodeView, AutoCloseable {
                     respPort(),
                     resp == null ? null : resp.advertisedPorts(ServerMode.CLUSTER),
                     resp == null ? null : resp.advertisedPorts(ServerMode.SENTINEL),
-                    loadMeter(),
+                    new LoadMeter(shards(), store(), clock),
                     readiness::hasFault);
             if (security != null) {
                 engine.followUsers(security.initialUsers(), security::setClusterUsers);
             }
+            history.start(controlLoop, () -> engine().membership().view(), inspector);
         } catch (IOException | RuntimeException | InvariantError e) {
             teardown.run(e);
             throw e;
@@ -348,6 +352,7 @@ public final class Node implements NodeView, AutoCloseable {
         inspector.register(new SlowRequestsQuery(slowLog, engine::ring));
         inspector.register(new SecurityQuery(security));
         inspector.register(new DamageQuery(engine::losses));
+        inspector.register(history);
     }
 
     @Override
@@ -582,8 +587,8 @@ public final class Node implements NodeView, AutoCloseable {
     }
 
     @Override
-    public LoadMeter loadMeter() {
-        return new LoadMeter(engine.shards(), engine.store(), clock);
+    public ClusterHistory history() {
+        return history;
     }
 
     @Override

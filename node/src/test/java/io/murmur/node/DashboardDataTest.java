@@ -124,6 +124,8 @@ class DashboardDataTest {
         awaitRow("latestFirst", "eval report:daily.*node c.*reporting.*\\|[0-9.]+ m?s\\|[a-z]+ [0-9]+ %", slowCommand);
         openKey("latestFirst", PlantedIncident.SLOW_KEY, "string", slowCommand);
 
+        assertThat(rows("slowestFirst")).isNotEmpty();
+        assertThat(rows("commands")).isNotEmpty();
         takeScreenshots("data");
         browser.click(LARGE_KEY_LINK);
         browser.awaitText("#key-sheet", "All replicas agree.");
@@ -210,6 +212,6 @@ class DashboardDataTest {
         browser.type(PlantedIncident.LARGE_KEY, Keys.ENTER);
         browser.awaitText("#details", "1 replica did not respond.");
         assertThat(browser.text("#details .facts")).contains("hash", "4,000");
-        takeScreenshots("cluster");
+        assertThat(browser.accessibilityViolations()).isEmpty();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.gossip.LivenessState;
 import io.murmur.handoff.HintedNode;
 import io.murmur.model.NodeId;
@@ -77,23 +78,16 @@ class DashboardFeedTest {
     }
 
     @Test
-    void usesMeasuredLoadForLocalNodeAndGossipForPeers() {
-        cluster.setLoad(a, new EndpointLoad(1, 1, 1, 1, 0));
-        cluster.setLoad(b, new EndpointLoad(500, 20, 3_000, 4, 0));
+    void reportsTheGossipedLoad() {
+        cluster.setLoad(b, new EndpointLoad(500, 20, 3_000, 4, 0, new Vitals(1, 37, 3, 4, 5, 0)));
 
-        ObjectNode state = feed.state(cluster.snapshot(new EndpointLoad(700, 10, 2_000, 0, 0)));
+        ObjectNode state = feed.state(cluster.snapshot());
 
-        assertThat(nodeEntry(state, a).path("requestsPerSecond").asInt()).isEqualTo(10);
-        assertThat(nodeEntry(state, a).path("p99Seconds").asDouble()).isEqualTo(.002);
-        assertThat(nodeEntry(state, a).path("loadBytes").asInt()).isEqualTo(700);
+        assertThat(nodeEntry(state, a).has("vitals")).isFalse();
         assertThat(nodeEntry(state, b).path("requestsPerSecond").asInt()).isEqualTo(20);
         assertThat(nodeEntry(state, b).path("p99Seconds").asDouble()).isEqualTo(.003);
         assertThat(nodeEntry(state, b).path("hintsHeld").asInt()).isEqualTo(4);
-        assertThat(nodeEntry(feed.state(cluster.snapshot(null)), a)
-                        .path("requestsPerSecond")
-                        .asInt())
-                .as("not measured yet")
-                .isEqualTo(1);
+        assertThat(nodeEntry(state, b).at("/vitals/cpuPercent").asInt()).isEqualTo(37);
     }
 
     /** Progress that a node reported at an older epoch belongs to a different ring change. */
@@ -102,15 +96,14 @@ class DashboardFeedTest {
         Ring before = cluster.ring();
         Member c = cluster.add("c", "north");
         Ring joint = RingSteps.start(before, new RingChange.Join(c));
-        cluster.setLoad(c, new EndpointLoad(0, 0, 0, 0, 7));
+        cluster.setLoad(c, new EndpointLoad(0, 0, 0, 0, 7, null));
 
-        JsonNode earlier =
-                nodeEntry(feed.state(cluster.snapshot(joint, null)), c).path("catchUp");
+        JsonNode earlier = nodeEntry(feed.state(cluster.snapshot(joint)), c).path("catchUp");
         assertThat(earlier.path("inAll").asInt()).isEqualTo(16);
         assertThat(earlier.has("done")).isFalse();
 
         cluster.setEpoch(c, joint.epoch());
-        assertThat(nodeEntry(feed.state(cluster.snapshot(joint, null)), c)
+        assertThat(nodeEntry(feed.state(cluster.snapshot(joint)), c)
                         .path("catchUp")
                         .path("done")
                         .asInt())
@@ -119,33 +112,34 @@ class DashboardFeedTest {
 
     @Test
     void reportsHintsPerTargetNode() {
-        ObjectNode state =
-                feed.state(cluster.snapshot(null, new HintedNode(b.id(), false, 12, 1200, 0, null, false, 0)));
+        ObjectNode state = feed.state(cluster.snapshot(new HintedNode(b.id(), false, 12, 1200, 0, null, false, 0)));
 
-        assertThat(nodeEntry(state, b).path("hintsHere").asInt()).isEqualTo(12);
-        assertThat(nodeEntry(state, a).path("hintsHere").asInt()).isZero();
+        assertThat(state.at("/hints/targets/0/id").asText()).isEqualTo(b.id().toString());
+        assertThat(state.at("/hints/targets/0/hints").asInt()).isEqualTo(12);
     }
 
     @Test
     void deltaOmitsUnchangedNodes() {
-        ObjectNode before = feed.state(cluster.snapshot(null));
+        ObjectNode before = feed.state(cluster.snapshot());
         cluster.advanceTime();
 
-        ObjectNode delta = feed.delta(before, feed.state(cluster.snapshot(null)));
+        ObjectNode delta = feed.delta(before, feed.state(cluster.snapshot()));
 
         assertThat(delta.path("nodes")).isEmpty();
         assertThat(delta.path("gone")).isEmpty();
+        assertThat(before.path("events")).hasSize(1);
+        assertThat(delta.has("events")).isFalse();
         assertThat(delta.path("epoch").asInt()).isEqualTo(1);
     }
 
     @Test
     void deltaIncludesChangedAndRemovedNodes() {
         Member c = cluster.add("c", "north");
-        ObjectNode before = feed.state(cluster.snapshot(null));
+        ObjectNode before = feed.state(cluster.snapshot());
         cluster.setLiveness(b, LivenessState.SUSPECT);
         cluster.remove(c);
 
-        ObjectNode delta = feed.delta(before, feed.state(cluster.snapshot(null)));
+        ObjectNode delta = feed.delta(before, feed.state(cluster.snapshot()));
 
         assertThat(nodeEntry(delta, b).path("state").asText()).isEqualTo("suspect");
         assertThat(delta.path("nodes").findValuesAsText("name")).contains("b").doesNotContain("c");

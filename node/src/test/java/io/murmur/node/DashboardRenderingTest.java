@@ -2,11 +2,15 @@ package io.murmur.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.gossip.LivenessState;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.node.http.HttpAccess;
 import io.murmur.node.http.HttpServer;
+import io.murmur.node.http.ResponseStream;
 import io.murmur.node.http.Routes;
 import io.murmur.node.http.dashboard.DashboardFeed;
 import io.murmur.node.http.dashboard.DashboardFiles;
@@ -14,7 +18,11 @@ import io.murmur.node.net.Server;
 import io.murmur.transport.Transport;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -66,10 +74,26 @@ class DashboardRenderingTest {
         // Plan outside the request handler: a large ring takes seconds, and the dashboard reconnects after five.
         Ring ring = cluster.ring();
         String events = "event: ring\ndata: " + feed.ring(ring) + "\n\nevent: state\ndata: "
-                + feed.state(cluster.snapshot(ring, null)).put("whole", true) + "\n\n";
+                + feed.state(cluster.snapshot(ring)).put("whole", true) + "\n\n";
         Routes routes = new Routes().add(new DashboardFiles());
+        routes.get("/events", (request, reply) -> {
+            ResponseStream stream = reply.stream("text/event-stream");
+            stream.send(editEvents.apply(events));
+            ObjectNode state = feed.state(cluster.snapshot(ring));
+            String delta = editEvents.apply("event: state\ndata: " + feed.delta(state, state) + "\n\n");
+            Future<?> updates = group.scheduleWithFixedDelay(() -> stream.send(delta), 1, 1, TimeUnit.SECONDS);
+            stream.onClose(() -> updates.cancel(false));
+        });
+        // The first answer is that of an overloaded cluster.
+        AtomicInteger asked = new AtomicInteger();
+        long now = FakeClusterState.NOW;
+        Map<Long, List<Integer>> samples = Map.of(now - 3_600_000, List.of(77), now - 3_590_000, List.of(0));
         routes.get(
-                "/events", (request, reply) -> reply.stream("text/event-stream").send(editEvents.apply(events)));
+                "/inspect/history",
+                (request, reply) -> reply.json(
+                        asked.incrementAndGet() == 1
+                                ? Map.of("nodes", List.of(), "samples", Map.of())
+                                : Map.of("nodes", List.of("a"), "samples", Map.of("a", samples))));
         HttpServer server = new HttpServer(routes, new HttpAccess("", "", null), HttpServer.Bounds.DEFAULT);
         server.listen(group.next(), bootstrap -> Server.bind(bootstrap, "127.0.0.1", 0, "http.port"));
         browser.open(server.port());
@@ -87,6 +111,37 @@ class DashboardRenderingTest {
         browser.leave();
     }
 
+    @Test
+    void doesNotCallReplicationCompleteBesidePendingHints() throws Exception {
+        FakeClusterState cluster = new FakeClusterState(16);
+        Member a = cluster.add("a", "zone");
+        open(cluster);
+        assertThat(browser.text("#attention")).startsWith("Nothing needs attention");
+        assertThat(browser.text("#figure-replication")).isEqualTo("complete");
+
+        cluster.setLoad(a, new EndpointLoad(1024, 900, 2000, 8672, 0, new Vitals(2, 37, 1 << 20, 1 << 30, 1 << 30, 0)));
+        open(cluster);
+
+        assertThat(browser.text("#figure-replication")).isEqualTo("catching up");
+        assertThat(browser.text("#attention")).contains("1 problem needs attention", "wait as hints on a", "/hints");
+        assertThat(browser.evaluate("[...document.querySelectorAll('#nodes .value')].map(value => value.textContent)"))
+                .isEqualTo(List.of("900", "2", "2.00 ms", "8,672", "37 %", "1.0 MiB", "1.0 GiB", "1.0 KiB"));
+    }
+
+    @Test
+    void asksAgainUntilItHasThePast() throws Exception {
+        FakeClusterState cluster = new FakeClusterState(16);
+        cluster.add("a", "zone");
+        open(cluster);
+
+        browser.awaitText("#charts .scale", "77");
+
+        assertThat(browser.element("#charts .line").getDomAttribute("d"))
+                .as("a line an hour ago, a gap, and the present")
+                .isEqualTo("M0.0 0.0h0L1.0 60.0M360.0 60.0h0");
+        assertThat(browser.text("#history-problem")).isEmpty();
+    }
+
     /** A peer can gossip any name, including one that configuration validation would reject. */
     @Test
     void escapesMarkupEverywhere() throws Exception {
@@ -98,7 +153,9 @@ class DashboardRenderingTest {
         cluster.setLiveness(b, LivenessState.DEAD);
         open(cluster);
 
-        assertThat(browser.text("#nodes")).contains(image);
+        for (String part : List.of("#nodes", "#attention", "#log")) {
+            assertThat(browser.text(part)).contains(image);
+        }
         assertThat(browser.text("#zones")).contains(script);
         assertThat(String.valueOf(browser.evaluate("document.getElementById('ring').textContent")))
                 .contains("<img src=x");

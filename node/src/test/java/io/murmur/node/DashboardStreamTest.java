@@ -136,7 +136,7 @@ class DashboardStreamTest {
                 .doesNotContainPattern("<script[^>]*>[^<]")
                 .doesNotContainPattern(" on[a-z]+=")
                 .doesNotContain("://");
-        for (String script : List.of("common.js", "key.js", "picture.js", "data.js")) {
+        for (String script : List.of("common.js", "key.js", "history.js", "picture.js", "data.js")) {
             assertThat(get(cluster.node("a"), "/static/" + script).body())
                     .contains("function ")
                     .doesNotContain("innerHTML", "insertAdjacentHTML", "document.write", "eval(");

@@ -84,7 +84,7 @@ class DashboardTest {
     void showsRingAndNodes() {
         assertThat(browser.text("#seen-by")).isEqualTo("as seen by a");
         assertThat(browser.text("#figure-nodes")).isEqualTo("3 of 3");
-        assertThat(browser.text("#figure-owners")).isEqualTo("100 %");
+        browser.awaitText("#figure-replication", "complete");
         assertThat(browser.text("#figure-epoch")).isEqualTo("1");
         assertThat(browser.count("#ring .own")).isEqualTo(3);
         assertThat(browser.text("#zones")).contains("zone-a, 1 of 1 alive", "zone-c, 1 of 1 alive");
@@ -125,6 +125,7 @@ class DashboardTest {
 
     @Test
     void hoveringAndClickingArcShowsPartitionOwners() {
+        browser.evaluate("document.getElementById('ring').scrollIntoView({block: 'center'})");
         int radius = radius();
         // Partition 0 of 16 is the first arc clockwise from the top.
         int x = (int) (radius * .83 * Math.sin(.1));
@@ -154,7 +155,7 @@ class DashboardTest {
     @Test
     void allControlsAreKeyboardAccessibleWithVisibleFocus() {
         List<String> focusOrder = new ArrayList<>();
-        for (int i = 0; i < 11; i++) {
+        for (int i = 0; i < 12; i++) {
             browser.type(Keys.TAB);
             focusOrder.add(browser.focused());
             assertThat(browser.isTrue("getComputedStyle(document.activeElement).outlineStyle !== 'none'"
@@ -168,11 +169,12 @@ class DashboardTest {
                         "cluster-tab",
                         "data-tab",
                         "theme",
+                        "events",
+                        "who",
                         "ring",
                         "lookup-cache",
                         "lookup-key",
                         "lookup-find",
-                        "who",
                         "scroll",
                         "table-summary");
         browser.type(Keys.TAB);
@@ -233,8 +235,8 @@ class DashboardTest {
         assertThat(browser.number("parseFloat(getComputedStyle(document.querySelector('#ring text')).fontSize)"))
                 .as("text in the ring is as large as elsewhere")
                 .isGreaterThanOrEqualTo(12);
-        assertThat(browser.number("document.getElementById('nodes').getBoundingClientRect().top"))
-                .isGreaterThan(browser.number("document.getElementById('ring').getBoundingClientRect().bottom"));
+        assertThat(browser.number("document.getElementById('ring').getBoundingClientRect().top"))
+                .isGreaterThan(browser.number("document.getElementById('nodes').getBoundingClientRect().bottom"));
 
         browser.emulate(Browser.Screen.DESKTOP);
         browser.await("the ring is wide again", "document.getElementById('ring').viewBox.baseVal.width === " + wide);

@@ -63,12 +63,22 @@ class DashboardUpdatesTest {
             browser.awaitText("#figure-nodes", "3 of 3");
             mark();
 
+            // Nodes sample the cluster once a second.
+            Await.until(
+                    "a has recorded c",
+                    () -> cluster.node("a")
+                            .history()
+                            .answerLocally()
+                            .join()
+                            .samples()
+                            .containsKey("c"));
             cluster.stop("c");
 
             browser.awaitText("#nodes li:nth-child(3) .sub", "stopped");
             browser.awaitText("#log", "c is stopped");
             assertThat(browser.text("#figure-nodes")).isEqualTo("2 of 3");
-            assertThat(browser.text("#figure-owners")).isEqualTo("0 %");
+            assertThat(browser.text("#figure-replication")).isEqualTo("degraded");
+            assertThat(browser.text("#attention")).contains("Not responding: c", "Start the node");
             assertThat(browser.count("#ring .own.away")).isEqualTo(1);
             assertThat(browser.text("#ring .badge:not(:empty)")).isEqualTo("stopped");
 
@@ -80,6 +90,9 @@ class DashboardUpdatesTest {
             browser.awaitText("#log", "'d' joins: done");
             assertThat(browser.count("#ring .glyph")).isEqualTo(4);
             assertNotReloaded();
+
+            browser.open(cluster.node("c").httpPort());
+            browser.awaitText("#log", "c is stopped");
         }
     }
 
@@ -95,8 +108,9 @@ class DashboardUpdatesTest {
             cluster.stop("a");
 
             browser.awaitText("#link", "Disconnected since ");
+            assertThat(browser.text("#attention")).contains("lost its connection to a");
             assertThat(browser.isTrue("document.body.dataset.link === 'lost'")).isTrue();
-            assertThat(browser.isTrue("getComputedStyle(document.querySelector('main')).filter !== 'none'"))
+            assertThat(browser.isTrue("getComputedStyle(document.querySelector('.card')).filter !== 'none'"))
                     .as("stale data is marked")
                     .isTrue();
             browser.click("#lookup-key");
@@ -158,13 +172,12 @@ class DashboardUpdatesTest {
                 }
                 return browser.isTrue("[...document.querySelectorAll('#nodes li')].every(line =>"
                         + " line.querySelectorAll('.value')[0].textContent !== '0' &&"
-                        + " line.querySelectorAll('.value')[1].textContent.endsWith('s')"
-                        + " && line.querySelectorAll('.value')[2].textContent !== '0 B')");
+                        + " line.querySelectorAll('.value')[2].textContent.endsWith('s')"
+                        + " && line.querySelectorAll('.value')[7].textContent !== '0 B')");
             });
-            assertThat(browser.isTrue("[...document.querySelectorAll('#nodes li')].every(line =>"
-                            + " line.querySelector('.plot path:not(.area)').getAttribute('d').length > 10)"))
-                    .as("request rates are plotted")
-                    .isTrue();
+            browser.await(
+                    "request rates are plotted",
+                    "document.querySelectorAll('#charts figure:first-child .line[d^=M]').length === 2");
         }
     }
 }

@@ -13,6 +13,8 @@ import io.murmur.handoff.DropReason;
 import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintStatistics;
 import io.murmur.handoff.HintedNode;
+import io.murmur.inspect.ClusterHistory;
+import io.murmur.inspect.Diagnosis;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Counters;
 import io.murmur.model.NodeId;
@@ -34,7 +36,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Builds fake cluster state for dashboard tests, with any number of nodes and names that real nodes would reject. */
 final class FakeClusterState {
@@ -101,14 +102,13 @@ final class FakeClusterState {
     /**
      * Returns a snapshot of the cluster as the local node sees it.
      *
-     * @param localLoad the local node's measured load, or null if not yet measured
      * @param hinted the nodes for which the local node stores hints
      */
-    DashboardFeed.Snapshot snapshot(@Nullable EndpointLoad localLoad, HintedNode... hinted) {
-        return snapshot(ring(), localLoad, hinted);
+    DashboardFeed.Snapshot snapshot(HintedNode... hinted) {
+        return snapshot(ring(), hinted);
     }
 
-    DashboardFeed.Snapshot snapshot(Ring ring, @Nullable EndpointLoad localLoad, HintedNode... hinted) {
+    DashboardFeed.Snapshot snapshot(Ring ring, HintedNode... hinted) {
         List<EndpointView> endpoints = livenessStates.entrySet().stream()
                 .map(entry ->
                         new EndpointView(state(member(entry.getKey())), entry.getValue(), phi, (long) (phi * 1000)))
@@ -117,11 +117,12 @@ final class FakeClusterState {
         DashboardFeed.ShardSample shard = new DashboardFeed.ShardSample(
                 Optional.of(new RepairJson.HintsOfShard(none, List.of(hinted), Set.of())),
                 new RepairJson.SyncOfShard(0, new Counters<>(SyncCounter.class), OptionalInt.empty()));
+        ClusterView view = new ClusterView(ring, endpoints, Duration.ofMinutes(1), null, null);
         return new DashboardFeed.Snapshot(
                 NOW,
-                new ClusterView(ring, endpoints, Duration.ofMinutes(1), null, null),
-                null,
-                localLoad,
+                view,
+                Diagnosis.of(view, null, null),
+                List.of(new ClusterHistory.Event(NOW, members.getLast().name() + " has started", "a")),
                 List.of(shard),
                 Map.of());
     }

@@ -47,11 +47,11 @@ class MonitorPermissionTest {
     private static final Set<String> ALLOWED = routes("""
             /health/live /health/ready /health/cluster /health/safe-to-stop
             / /events /static/style.css /static/icon.svg
-            /static/common.js /static/key.js /static/picture.js /static/data.js
+            /static/common.js /static/key.js /static/picture.js /static/data.js /static/history.js
             /cluster /cluster/safe-to-stop /gossip /ring /ring/{key} /partitions /partitions/{p}
             /caches /caches/{cache} /caches/removals/{id} /hints /anti-entropy /anti-entropy/digests /repairs/{id}
             /requests /requests/slow /inspect/hot-keys /inspect/space /inspect/queues /inspect/security /inspect/damage
-            /metrics /config /version /connections /log-levels
+            /metrics /config /version /connections /log-levels /cluster/problems /inspect/history
             """);
 
     /** The other GET routes. No route with another method is allowed. */

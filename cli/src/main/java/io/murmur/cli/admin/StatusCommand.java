@@ -1,7 +1,10 @@
 package io.murmur.cli.admin;
 
 import io.murmur.cli.common.Subcommand;
+import io.murmur.cluster.message.EndpointLoad.Vitals;
+import io.murmur.inspect.Diagnosis;
 import io.murmur.migration.progress.ByteSizes;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
 import io.murmur.node.http.api.NodeStatus;
@@ -25,7 +28,8 @@ import picocli.CommandLine.ParameterException;
                     + " (gossiping, but not responding to the contacted node), dead, stopped (shut down"
                     + " cleanly) or left (former member). role: member, joining, leaving or none. partitions:"
                     + " number currently owned. share: fraction of all partition replicas; adds up to 100 %%."
-                    + " load: bytes stored. phi: the failure detector's suspicion level. epoch: the node's ring"
+                    + " load: bytes stored. hints: writes held for other nodes."
+                    + " phi: the failure detector's suspicion level. epoch: the node's ring"
                     + " version. votes: whether it votes on ring changes."
         },
         footer = {"", "Example: ./murmur status --http 127.0.0.1:8101"})
@@ -96,12 +100,17 @@ public final class StatusCommand extends Subcommand {
                 "partitions",
                 "share",
                 "load",
+                "hints",
+                "cpu",
+                "memory",
+                "disk free",
                 "phi",
                 "epoch",
                 "votes",
                 "id");
         for (NodeStatus nodeInfo : status.nodes()) {
             NodeStatus.Gossip gossip = nodeInfo.gossip();
+            Vitals vitals = gossip == null || !nodeInfo.isGossiping() ? null : gossip.vitals();
             table.row(
                     nodeInfo.name(),
                     nodeInfo.state(),
@@ -112,16 +121,32 @@ public final class StatusCommand extends Subcommand {
                     nodeInfo.partitions(),
                     String.format(Locale.ROOT, "%.1f %%", nodeInfo.share() * 100),
                     gossip == null ? null : ByteSizes.format(gossip.loadBytes()),
+                    gossip == null ? null : gossip.hintsHeld(),
+                    vitals == null ? null : vitals.cpuPercent() + " %",
+                    vitals == null ? null : ByteSizes.format(vitals.memoryBytes()),
+                    vitals == null ? null : ByteSizes.format(vitals.diskFreeBytes()),
                     gossip == null || !nodeInfo.isGossiping() ? null : String.format(Locale.ROOT, "%.1f", gossip.phi()),
                     gossip == null ? null : gossip.epoch(),
                     nodeInfo.votes() ? "yes" : "no",
                     nodeInfo.id().substring(0, Math.min(8, nodeInfo.id().length())));
         }
         table.print(out);
+        printProblems(out);
         out.flush();
         StopSafety.query(node, status).print(out);
         out.flush();
         return 0;
+    }
+
+    private void printProblems(PrintWriter out) throws InterruptedException {
+        try {
+            Diagnosis diagnosis = ApiJson.read(node.get("/cluster/problems"), Diagnosis.class);
+            out.println("Replication: " + diagnosis.replication());
+            diagnosis.problems().forEach(problem -> out.printf("%s%n  %s%n", problem.what(), problem.advice()));
+        } catch (IOException e) {
+            // A node of the previous release lacks the endpoint.
+            out.println("Cannot check for problems: " + e.getMessage());
+        }
     }
 
     private int checkSecurity(SecurityStatus security, PrintWriter out) {

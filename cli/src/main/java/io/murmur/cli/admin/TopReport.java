@@ -80,23 +80,18 @@ record TopReport(JsonNode answers) {
                 lines,
                 slow.has("thresholdMillis")
                         ? "SLOW REQUESTS: at least "
-                                + slow.path("thresholdMillis").asLong() + " ms, latest first; times in ms"
+                                + slow.path("thresholdMillis").asLong()
+                                + " ms; slowest and totals of 1 h; in UTC and ms"
                         : "SLOW REQUESTS",
+                slowRequests("slowest", slow.path("slowestFirst"), rows),
                 table(
-                        slow.path("latestFirst"),
+                        slow.path("commands"),
                         rows,
-                        new Column("UTC", line -> line.path("at").asText().replaceFirst(".*T(.{8}).*", "$1")),
-                        millis("total", "micros"),
-                        millis("queue", "queueMicros"),
-                        millis("conflict", "conflictMicros"),
-                        millis("disk", "diskMicros"),
-                        millis("replica", "replicaMicros"),
-                        millis("other", "otherMicros"),
-                        text("node", "node"),
-                        new Column("client", TopReport::client),
-                        text("command", "command"),
-                        CACHE,
-                        KEY));
+                        text("count", "count"),
+                        millis("total", "totalMicros"),
+                        millis("max", "maxMicros"),
+                        text("command", "command")),
+                slowRequests("latest", slow.path("latestFirst"), rows));
         section(
                 lines,
                 "QUEUES AND LOCKS" + freshness(queues),
@@ -121,6 +116,24 @@ record TopReport(JsonNode answers) {
                         KEY,
                         new Column("holders", TopReport::holders)));
         return lines;
+    }
+
+    private static String slowRequests(String heading, JsonNode requests, int rows) {
+        return table(
+                requests,
+                rows,
+                new Column(heading, line -> line.path("at").asText().replaceFirst(".*T(.{8}).*", "$1")),
+                millis("total", "micros"),
+                millis("queue", "queueMicros"),
+                millis("conflict", "conflictMicros"),
+                millis("disk", "diskMicros"),
+                millis("replica", "replicaMicros"),
+                millis("other", "otherMicros"),
+                text("node", "node"),
+                new Column("client", TopReport::client),
+                text("command", "command"),
+                CACHE,
+                KEY);
     }
 
     /**

@@ -277,9 +277,9 @@ public final class ReplicaStore implements AutoCloseable {
         reclaimer.measure();
     }
 
-    /** Returns an error message if the disk was below the floor when last measured, or else null. Thread-safe. */
-    public @Nullable String diskSpaceProblem() {
-        return space.problem();
+    /** Returns the measurements of the disk. Thread-safe. */
+    public DiskSpace diskSpace() {
+        return space;
     }
 
     /** Returns the highest ballot timestamp promised before the store was opened, or 0 if none. */

@@ -59,7 +59,7 @@ public final class QueuesQuery implements ClusterQuery<QueuesQuery.Answer> {
                 .queues(SurveyPace.INTERACTIVE)
                 .thenCombine(
                         engine.journalEnds(),
-                        (shards, ends) -> new Answer(QueueReport.mostUrgent(shards), claims, ends));
+                        (shards, ends) -> new Answer(QueueReport.mostUrgent(shards, Map.of()), claims, ends));
     }
 
     @Override
@@ -71,22 +71,21 @@ public final class QueuesQuery implements ClusterQuery<QueuesQuery.Answer> {
             journalEnds.putAll(answer.journalEnds());
         }
         QueueReport all = QueueReport.mostUrgent(
-                answersByNode.values().stream().map(Answer::report).toList());
+                answersByNode.values().stream().map(Answer::report).toList(), journalEnds);
         Ring ring = engine.ring();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("ageMillis", all.ageMillis());
         json.put("coverage", ring == null ? 0 : (double) all.scannedPartitions().size() / ring.partitions());
         ArrayNode queues = json.putArray("queues");
-        all.queues().forEach(queue -> writeQueue(queues.addObject(), queue, journalEnds, keys));
+        all.queues().forEach(queue -> writeQueue(queues.addObject(), queue, keys));
         ArrayNode locks = json.putArray("locks");
         all.locks().forEach(lock -> writeLock(locks.addObject(), lock, clients, keys));
         return json;
     }
 
-    private static void writeQueue(ObjectNode line, QueueStatus queue, Map<Long, Long> journalEnds, KeyNames keys) {
+    private static void writeQueue(ObjectNode line, QueueStatus queue, KeyNames keys) {
         line.put("kind", queue.kind().label());
-        boolean isFeed = queue.kind() == QueueStatus.Kind.FEED;
-        if (!isFeed) {
+        if (queue.kind() != QueueStatus.Kind.FEED) {
             keys.write(line, queue.cache(), queue.key());
         } else if (keys.mayRead(queue.cache())) {
             line.put("cache", queue.cache());
@@ -97,22 +96,9 @@ public final class QueuesQuery implements ClusterQuery<QueuesQuery.Answer> {
             line.put("group", KeyNames.printable(queue.group()));
         }
         putIfKnown(line, "length", queue.length());
-        putIfKnown(line, "lag", isFeed ? feedLag(queue.positions(), journalEnds) : queue.lag());
+        putIfKnown(line, "lag", queue.lag());
         putIfKnown(line, "pending", queue.pending());
         putIfKnown(line, "oldestAgeMillis", queue.oldestAgeMillis());
-    }
-
-    /** Estimates the changed keys after a group's positions. Each share has an equal part of its journal's keys. */
-    private static @Nullable Long feedLag(List<QueueStatus.JournalPosition> shares, Map<Long, Long> journalEnds) {
-        long sum = 0;
-        for (QueueStatus.JournalPosition share : shares) {
-            Long end = journalEnds.get(share.journal());
-            if (end == null) {
-                return null;
-            }
-            sum += Math.max(0, end - share.number());
-        }
-        return shares.isEmpty() ? null : Long.valueOf(sum / shares.size());
     }
 
     private static void writeLock(ObjectNode line, LockStatus lock, Map<Long, String> clients, KeyNames keys) {

@@ -21,11 +21,19 @@ record Finding(
             ? LockStatus.MOST_URGENT_FIRST.compare(first.lock, second.lock)
             : QueueStatus.MOST_URGENT_FIRST.compare(first.queues.getFirst(), second.queues.getFirst());
 
+    static final Comparator<Finding> OLDEST_FIRST =
+            Comparator.comparingLong(Finding::groupAgeMillis).reversed().thenComparing(MOST_URGENT_FIRST);
+
     static Optional<Finding> of(List<QueueStatus> queues) {
         return queues.isEmpty() ? Optional.empty() : Optional.of(new Finding(queues, null, null));
     }
 
     static Finding of(LockStatus lock) {
         return new Finding(List.of(), lock, null);
+    }
+
+    /** Returns the age of the oldest message of any group, or 0 if there is none. */
+    private long groupAgeMillis() {
+        return queues.stream().mapToLong(QueueStatus::groupAgeMillis).max().orElse(0);
     }
 }

@@ -83,9 +83,9 @@ final class FindingReader {
     }
 
     private void onGroups(long from, List<QueueStatus> earlier, List<QueueStatus> groups) {
-        List<QueueStatus> kept = Stream.concat(earlier.stream(), groups.stream())
-                .sorted(QueueStatus.MOST_URGENT_FIRST)
+        List<QueueStatus> kept = QueueStatus.inOrderToKeep(Stream.concat(earlier.stream(), groups.stream()))
                 .limit(MAX_GROUPS_KEPT)
+                .sorted(QueueStatus.MOST_URGENT_FIRST)
                 .toList();
         if (groups.size() < GROUPS_PER_STEP) {
             callback.accept(Finding.of(kept));

@@ -200,8 +200,12 @@ final class QueueMonitor implements CellObserver {
                 findings.computeIfAbsent(new Ranking(key.cache(), kind), ignored -> new LinkedHashMap<>());
         ranked.put(key, finding);
         if (ranked.size() > kind.capacity()) {
-            ranked.remove(Collections.max(ranked.entrySet(), Map.Entry.comparingByValue(Finding.MOST_URGENT_FIRST))
-                    .getKey());
+            // Keep the oldest message, as QueueStatus.inOrderToKeep does.
+            Finding oldest = Collections.min(ranked.values(), Finding.OLDEST_FIRST);
+            ranked.entrySet().stream()
+                    .filter(entry -> !entry.getValue().equals(oldest))
+                    .max(Map.Entry.comparingByValue(Finding.MOST_URGENT_FIRST))
+                    .ifPresent(leastUrgent -> ranked.remove(leastUrgent.getKey()));
         }
     }
 

@@ -29,18 +29,24 @@ public record QueueReport(
     /** Limits the rows of one kind if their keys are very long. */
     private static final int MAX_KEY_BYTES = 1 << 20;
 
-    /** Returns the most urgent queues of each kind and the most urgent locks, in that order and without duplicates. */
-    public static QueueReport mostUrgent(Collection<QueueReport> reports) {
+    /**
+     * Returns the most urgent queues of each kind and the most urgent locks, sorted by urgency and without duplicates.
+     *
+     * @param journalEnds the position after the newest entry of each change journal. Without it, a feed has no lag, and
+     *     is ranked by the age of its position.
+     */
+    public static QueueReport mostUrgent(Collection<QueueReport> reports, Map<Long, Long> journalEnds) {
         List<QueueStatus> queues = new ArrayList<>();
         for (QueueStatus.Kind kind : QueueStatus.Kind.values()) {
             queues.addAll(firstDistinct(
-                    reports.stream()
+                    QueueStatus.inOrderToKeep(reports.stream()
                             .flatMap(report -> report.queues.stream())
                             .filter(queue -> queue.kind() == kind)
-                            .sorted(QueueStatus.MOST_URGENT_FIRST),
+                            .map(queue -> queue.withFeedLag(journalEnds))),
                     queue -> new RowId(new Key(queue.cache(), queue.key()), Arrays.toString(queue.group())),
                     kind == QueueStatus.Kind.LIST ? MAX_LISTS : MAX_ROWS));
         }
+        queues.sort(QueueStatus.MOST_URGENT_FIRST);
         return new QueueReport(
                 queues,
                 firstDistinct(

@@ -3,6 +3,8 @@ package io.murmur.engine.survey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,10 +30,11 @@ public record QueueStatus(
         @Nullable Long oldestAgeMillis,
         List<JournalPosition> positions) {
 
-    /** Orders by kind. Then the groups with the oldest messages come first, and the longest lists. */
-    static final Comparator<QueueStatus> MOST_URGENT_FIRST = Comparator.comparing(QueueStatus::kind)
-            .thenComparingLong(queue -> queue.kind == Kind.LIST ? 0 : -orZero(queue.oldestAgeMillis))
-            .thenComparingLong(queue -> -orZero(queue.lag))
+    /** Orders by lag. Without lag, the groups with the oldest messages come first, then the lists, then idle groups. */
+    static final Comparator<QueueStatus> MOST_URGENT_FIRST = Comparator.<QueueStatus>comparingLong(
+                    queue -> -orZero(queue.lag))
+            .thenComparingLong(queue -> -queue.groupAgeMillis())
+            .thenComparing(queue -> queue.kind != Kind.LIST)
             .thenComparingLong(queue -> -orZero(queue.length));
 
     /** The kinds of queues. The Java client's queues are streams. */
@@ -48,6 +51,42 @@ public record QueueStatus(
 
     /** A position in one node's journal of changed keys. */
     public record JournalPosition(long journal, long number) {}
+
+    /** Returns the age of a group's oldest message, or 0 if it is unknown or this is a list. */
+    long groupAgeMillis() {
+        return kind == Kind.LIST ? 0 : orZero(oldestAgeMillis);
+    }
+
+    /**
+     * Orders queues for truncation. The group with the oldest message precedes the most urgent ones, because a stuck
+     * message causes no lag, and the metrics must not miss it.
+     */
+    static Stream<QueueStatus> inOrderToKeep(Stream<QueueStatus> queues) {
+        List<QueueStatus> sorted = queues.sorted(MOST_URGENT_FIRST).toList();
+        return Stream.concat(
+                        sorted.stream().max(Comparator.comparingLong(QueueStatus::groupAgeMillis)).stream(),
+                        sorted.stream())
+                .distinct();
+    }
+
+    /**
+     * Estimates the lag of a feed: the changed keys after its positions. Each share has an equal part of its journal's
+     * keys. Returns this status if it is no feed, or if a journal is unknown.
+     */
+    QueueStatus withFeedLag(Map<Long, Long> journalEnds) {
+        long sum = 0;
+        for (JournalPosition share : positions) {
+            Long end = journalEnds.get(share.journal());
+            if (end == null) {
+                return this;
+            }
+            sum += Math.max(0, end - share.number());
+        }
+        return positions.isEmpty()
+                ? this
+                : new QueueStatus(
+                        kind, cache, key, group, length, sum / positions.size(), pending, oldestAgeMillis, positions);
+    }
 
     private static long orZero(@Nullable Long value) {
         return value == null ? 0 : value;

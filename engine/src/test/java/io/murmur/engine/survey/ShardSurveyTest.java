@@ -187,9 +187,31 @@ class ShardSurveyTest {
         QueueReport report = queues();
 
         assertThat(report.queues()).hasSize(WatchedKind.STREAM.capacity());
-        assertThat(QueueReport.mostUrgent(List.of(report)).queues().getFirst().key())
+        assertThat(QueueReport.mostUrgent(List.of(report), Map.of())
+                        .queues()
+                        .getFirst()
+                        .key())
                 .asString(UTF_8)
                 .isEqualTo("jobs:0");
+    }
+
+    @Test
+    void keepsTheGreatestLagAndTheOldestMessage() {
+        for (int queue = 0; queue < 300; queue++) {
+            // The older a queue's messages are, the fewer it has.
+            int number = queue;
+            putStream("jobs:" + queue, stream -> {
+                for (int message = 0; message <= number / 30 + number / 299; message++) {
+                    stream.add(new StreamId(START_MILLIS - 300 + number, message), List.of(GROUP, GROUP));
+                }
+            });
+        }
+
+        List<QueueStatus> queues =
+                QueueReport.mostUrgent(List.of(queues()), Map.of()).queues();
+
+        assertThat(queues.getFirst().key()).asString(UTF_8).isEqualTo("jobs:299");
+        assertThat(queues.getLast().key()).asString(UTF_8).isEqualTo("jobs:0");
     }
 
     @Test

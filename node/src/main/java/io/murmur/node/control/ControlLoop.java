@@ -204,7 +204,7 @@ public final class ControlLoop implements MembershipListener {
     }
 
     private void publishLoad(LoadMeter meter) {
-        meter.measure().thenAcceptAsync(load -> membership().load(load), loop);
+        meter.measure(loop).thenAcceptAsync(load -> membership().load(load), loop);
         loop.schedule(() -> publishLoad(meter), LOAD_REPORT_INTERVAL_SECONDS, TimeUnit.SECONDS);
     }
 

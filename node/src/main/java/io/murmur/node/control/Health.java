@@ -30,9 +30,12 @@ public record Health(
 
     /** Returns why this node cannot serve every key at its cache's default consistency levels, or null if it can. */
     public @Nullable String unavailableReason() {
-        return problem != null || availability == null
-                ? problem
-                : explain(availability, Availability::unavailableReason);
+        return problem != null ? problem : missingQuorum();
+    }
+
+    /** Describes a partition of which this node reaches too few replicas, or returns null if there is none. */
+    public @Nullable String missingQuorum() {
+        return availability == null ? null : explain(availability, Availability::unavailableReason);
     }
 
     /** Returns the health without counting on the peers that have not answered a ping. */

@@ -1,15 +1,20 @@
 package io.murmur.node.control;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.engine.EngineShard;
 import io.murmur.engine.Latencies;
 import io.murmur.handoff.HintCounter;
 import io.murmur.handoff.HintShard;
 import io.murmur.model.Clock;
+import io.murmur.node.memory.MachineMemory;
 import io.murmur.storage.ReplicaStore;
 import io.murmur.storage.runtime.StoreCounters;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * Measures this node's load since the previous measurement. Each caller needs its own instance, and measurements must
@@ -22,6 +27,7 @@ public final class LoadMeter {
     private final Clock clock;
     private Latencies previous = new Latencies();
     private long previousNanos;
+    private long previousCpuNanos = cpuNanos();
 
     public LoadMeter(List<EngineShard> shards, ReplicaStore store, Clock clock) {
         this.shards = shards;
@@ -31,21 +37,23 @@ public final class LoadMeter {
     }
 
     /** The statistics of one shard, collected on its event loop. */
-    private record ShardLoad(Latencies latencies, long hints) {
+    private record ShardLoad(Latencies latencies, long hints, long partitionsToRepair) {
         static ShardLoad of(EngineShard shard) {
             HintShard hints = shard.hints().hintStore();
             return new ShardLoad(
                     shard.latencies().snapshot(),
-                    hints == null ? 0 : hints.statistics().get(HintCounter.QUEUED));
+                    hints == null ? 0 : hints.statistics().get(HintCounter.QUEUED),
+                    hints == null ? 0 : hints.partitionsToRepair().size());
         }
     }
 
     /**
-     * Measures the load since the previous call. The result's bootstrap progress is always 0. The future completes on a
-     * shard's event loop.
+     * Measures the load since the previous call. The result's bootstrap progress is always 0.
+     *
+     * @param executor completes the future, and reads {@code /proc}, so that no shard has to
      */
-    public CompletableFuture<EndpointLoad> measure() {
-        return EngineShard.queryAll(shards, ShardLoad::of).thenApply(this::load);
+    public CompletableFuture<EndpointLoad> measure(Executor executor) {
+        return EngineShard.queryAll(shards, ShardLoad::of).thenApplyAsync(this::load, executor);
     }
 
     private synchronized EndpointLoad load(List<ShardLoad> parts) {
@@ -53,23 +61,32 @@ public final class LoadMeter {
         parts.forEach(part -> all.add(part.latencies()));
         long now = clock.monotonicNanos();
         StoreCounters stored = store.counters();
-        EndpointLoad load = load(
-                all.since(previous),
-                now - previousNanos,
-                stored.tableBytes() + stored.memtableBytes(),
-                parts.stream().mapToLong(ShardLoad::hints).sum());
+        long cpuNanos = cpuNanos();
+        Latencies recent = all.since(previous);
+        double seconds = Math.max(1, (now - previousNanos) / 1e9);
+        double busyCores = (cpuNanos - previousCpuNanos) / 1e9 / seconds;
         previous = all;
         previousNanos = now;
-        return load;
+        previousCpuNanos = cpuNanos;
+        Runtime runtime = Runtime.getRuntime();
+        return new EndpointLoad(
+                stored.tableBytes() + stored.memtableBytes(),
+                (long) Math.ceil(recent.requests() / seconds),
+                recent.quantileMicros(0.99),
+                parts.stream().mapToLong(ShardLoad::hints).sum(),
+                0,
+                new Vitals(
+                        (long) Math.ceil(recent.errors() / seconds),
+                        Math.clamp(Math.round(100 * busyCores / runtime.availableProcessors()), 0, 100),
+                        MachineMemory.readProcStatus("RssAnon").orElse(runtime.totalMemory()),
+                        store.diskSpace().freeBytes(),
+                        store.diskSpace().totalBytes(),
+                        parts.stream().mapToLong(ShardLoad::partitionsToRepair).sum()));
     }
 
-    /**
-     * Computes the load that gossip publishes.
-     *
-     * @param recent the requests of the last {@code nanos} nanoseconds
-     */
-    static EndpointLoad load(Latencies recent, long nanos, long storedBytes, long hints) {
-        long perSecond = nanos <= 0 ? 0 : Math.round(recent.requests() * 1e9 / nanos);
-        return new EndpointLoad(storedBytes, perSecond, recent.quantileMicros(0.99), hints, 0);
+    private static long cpuNanos() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
+                ? system.getProcessCpuTime()
+                : 0;
     }
 }

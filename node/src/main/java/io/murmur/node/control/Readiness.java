@@ -95,7 +95,7 @@ public final class Readiness {
     /** Returns whether this node's disk, clock or data has a problem, so that peers must not count on it. */
     public boolean hasFault() {
         return diskMonitor.problem() != null
-                || engine.store().diskSpaceProblem() != null
+                || engine.store().diskSpace().problem() != null
                 || clockOrDataProblem() != null;
     }
 
@@ -160,7 +160,7 @@ public final class Readiness {
         if (problem == null) {
             problem = shards.stream().anyMatch(ShardState::isComparingClock)
                     ? "comparing its clock with other nodes"
-                    : engine.store().diskSpaceProblem();
+                    : engine.store().diskSpace().problem();
         }
         Map<NodeId, String> excluded = availability.reachablePeers().stream()
                 .filter(view::isFaulty)

@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The memory that is available to a process.
@@ -30,5 +33,16 @@ public record MachineMemory(long physicalBytes, long limitBytes) {
     /** Returns the default of the setting {@code memory}. Without a limit, other processes may share the machine. */
     public long defaultNodeBytes() {
         return limitBytes < physicalBytes ? limitBytes : Math.max(MemoryPlan.MIN_MEMORY_BYTES, physicalBytes / 4);
+    }
+
+    /** Reads a size in bytes from {@code /proc/self/status}. Returns empty if it is unavailable. */
+    public static OptionalLong readProcStatus(String name) {
+        try {
+            Matcher line = Pattern.compile("(?m)^" + name + ":\\s+(\\d{1,15}) kB$")
+                    .matcher(Files.readString(Path.of("/proc/self/status")));
+            return line.find() ? OptionalLong.of(Long.parseLong(line.group(1)) << 10) : OptionalLong.empty();
+        } catch (IOException e) {
+            return OptionalLong.empty();
+        }
     }
 }

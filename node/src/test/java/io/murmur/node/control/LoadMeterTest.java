@@ -4,18 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.client.MurmurClient;
 import io.murmur.cluster.message.EndpointLoad;
+import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.engine.Latencies;
 import io.murmur.engine.Latencies.Operation;
 import io.murmur.model.stats.DurationHistogram;
+import io.murmur.node.Node;
 import io.murmur.node.TestCluster;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the request rate and the p99 latency of a measurement interval. */
 class LoadMeterTest {
 
-    private static final long SECOND = 1_000_000_000L;
     private static final long[] BOUNDS_MICROS = DurationHistogram.boundsMicros();
 
     @TempDir
@@ -29,10 +31,6 @@ class LoadMeterTest {
         }
     }
 
-    private static EndpointLoad load(Latencies recent, long nanos) {
-        return LoadMeter.load(recent, nanos, 0, 0);
-    }
-
     @Test
     void countsOnlyRequestsSinceSnapshot() {
         recordRequests(Operation.GET, 400_000, 1000);
@@ -40,36 +38,41 @@ class LoadMeterTest {
         recordRequests(Operation.GET, 700, 40);
         recordRequests(Operation.PUT, 700, 60);
 
-        EndpointLoad load = load(latencies.since(before), 5 * SECOND);
+        Latencies recent = latencies.since(before);
 
-        assertThat(load.requestsPerSecond()).isEqualTo(20);
-        assertThat(load.p99Micros()).isBetween(501L, 1000L);
+        assertThat(recent.requests()).isEqualTo(100);
+        assertThat(recent.quantileMicros(0.99)).isBetween(501L, 1000L);
     }
 
     @Test
     void p99IgnoresOutliersBelowOnePercent() {
         recordRequests(Operation.PUT, 80, 980);
         recordRequests(Operation.PUT, 20_000, 20);
-        assertThat(load(latencies, SECOND).p99Micros()).isBetween(10_001L, 25_000L);
+        assertThat(latencies.quantileMicros(0.99)).isBetween(10_001L, 25_000L);
 
         recordRequests(Operation.PUT, 80, 19_000);
-        assertThat(load(latencies, SECOND).p99Micros()).isLessThanOrEqualTo(100);
+        assertThat(latencies.quantileMicros(0.99)).isLessThanOrEqualTo(100);
     }
 
     @Test
     void measuresNodeLoadSincePreviousMeasurement() throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a");
                 MurmurClient client = cluster.client()) {
-            LoadMeter meter = cluster.node("a").loadMeter();
+            Node node = cluster.node("a");
+            LoadMeter meter = new LoadMeter(node.shards(), node.store(), node.clock());
             for (int key = 0; key < 50; key++) {
                 TestCluster.strings(client).put("key-" + key, "value");
             }
 
-            EndpointLoad load = meter.measure().join();
+            EndpointLoad load = meter.measure(Runnable::run).join();
             assertThat(load.requestsPerSecond()).isPositive();
             assertThat(load.p99Micros()).isPositive();
             assertThat(load.storedBytes()).isGreaterThan(50 * 5);
-            assertThat(meter.measure().join().requestsPerSecond())
+            Vitals vitals = Objects.requireNonNull(load.vitals());
+            assertThat(vitals.memoryBytes()).isPositive();
+            assertThat(vitals.diskFreeBytes()).isBetween(1L, vitals.diskBytes());
+            assertThat(vitals.errorsPerSecond()).isZero();
+            assertThat(meter.measure(Runnable::run).join().requestsPerSecond())
                     .as("no requests since the previous measurement")
                     .isZero();
         }
@@ -79,13 +82,14 @@ class LoadMeterTest {
     void excludesRingLookups() {
         recordRequests(Operation.GET_RING, 900_000, 50);
 
-        assertThat(load(latencies, SECOND)).isEqualTo(EndpointLoad.NONE);
+        assertThat(latencies.requests()).isZero();
+        assertThat(latencies.quantileMicros(0.99)).isZero();
     }
 
     @Test
     void capsP99AtHighestBucketBound() {
         recordRequests(Operation.GET, 7_000_000, 3);
 
-        assertThat(load(latencies, SECOND).p99Micros()).isEqualTo(BOUNDS_MICROS[BOUNDS_MICROS.length - 1]);
+        assertThat(latencies.quantileMicros(0.99)).isEqualTo(BOUNDS_MICROS[BOUNDS_MICROS.length - 1]);
     }
 }

@@ -2,6 +2,7 @@ package io.murmur.cluster.message;
 
 import io.murmur.model.Slots;
 import io.murmur.protocol.schema.Wire.Max;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Load statistics that a node gossips periodically, for display only.
@@ -11,15 +12,33 @@ import io.murmur.protocol.schema.Wire.Max;
  * @param p99Micros the 99th percentile latency of those requests, or 0 if there were none
  * @param hints the number of hints stored for other nodes
  * @param partitionsCaughtUp the number of partitions already streamed in the current ring change
+ * @param vitals null before the first measurement, and while the cluster version is below 6
  */
 public record EndpointLoad(
         long storedBytes,
         long requestsPerSecond,
         long p99Micros,
         long hints,
-        @Max(Slots.COUNT) int partitionsCaughtUp) {
+        @Max(Slots.COUNT) int partitionsCaughtUp,
+        @Nullable Vitals vitals) {
 
-    public static final EndpointLoad NONE = new EndpointLoad(0, 0, 0, 0, 0);
+    /**
+     * The failures and the resources of a node.
+     *
+     * @param errorsPerSecond the recent rate of requests that the cluster failed to serve, rounded up
+     * @param cpuPercent the recent CPU usage of the process; 100 means all cores that it may use
+     * @param memoryBytes the resident memory of the process, without mapped files
+     * @param partitionsToRepair the partitions for which the node has dropped hints
+     */
+    public record Vitals(
+            long errorsPerSecond,
+            long cpuPercent,
+            long memoryBytes,
+            long diskFreeBytes,
+            long diskBytes,
+            long partitionsToRepair) {}
+
+    public static final EndpointLoad NONE = new EndpointLoad(0, 0, 0, 0, 0, null);
 
     public EndpointLoad {
         if (storedBytes < 0 || requestsPerSecond < 0 || p99Micros < 0 || hints < 0 || partitionsCaughtUp < 0) {
@@ -30,6 +49,10 @@ public record EndpointLoad(
     }
 
     public EndpointLoad withPartitionsCaughtUp(int partitions) {
-        return new EndpointLoad(storedBytes, requestsPerSecond, p99Micros, hints, partitions);
+        return new EndpointLoad(storedBytes, requestsPerSecond, p99Micros, hints, partitions, vitals);
+    }
+
+    public EndpointLoad withoutVitals() {
+        return new EndpointLoad(storedBytes, requestsPerSecond, p99Micros, hints, partitionsCaughtUp, null);
     }
 }

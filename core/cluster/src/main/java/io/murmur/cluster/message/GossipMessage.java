@@ -73,7 +73,9 @@ public sealed interface GossipMessage extends PeerMessage {
     record Pong(long id, EndpointDigest digest) implements GossipMessage {}
 
     private static int versionOf(List<EndpointState> states) {
-        return states.stream().anyMatch(state -> state.attributes().sentinel() != null)
+        return states.stream()
+                        .map(EndpointState::attributes)
+                        .anyMatch(node -> node.sentinel() != null || node.load().vitals() != null)
                 ? ClusterVersion.V6
                 : ClusterVersion.V5;
     }

@@ -5,10 +5,12 @@ import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
 import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
+import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.cluster.message.EndpointState;
 import io.murmur.cluster.message.EndpointStatus;
 import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.cluster.message.GossipMessage;
+import io.murmur.model.Slots;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.wire.FieldCodec;
@@ -31,6 +33,9 @@ public final class GossipCodec {
 
     /** The bit of the status byte that announces Sentinel ports, which come last. */
     private static final int HAS_SENTINEL = 0x10;
+
+    /** The bit of the status byte that announces the vitals at the end of the load. */
+    private static final int HAS_VITALS = 0x08;
 
     private GossipCodec() {}
 
@@ -76,11 +81,20 @@ public final class GossipCodec {
         ExternalAddress external = attributes.external();
         AdvertisedPorts clusterMode = attributes.clusterMode();
         AdvertisedPorts sentinel = attributes.sentinel();
+        EndpointLoad load = attributes.load();
         out.writeByte(STATUSES.indexOf(attributes.status())
                 | (external == null ? 0 : HAS_EXTERNAL)
                 | (clusterMode == null ? 0 : HAS_CLUSTER_MODE)
-                | (sentinel == null ? 0 : HAS_SENTINEL));
-        PeerFormat.writeEndpointLoad(out, attributes.load());
+                | (sentinel == null ? 0 : HAS_SENTINEL)
+                | (load.vitals() == null ? 0 : HAS_VITALS));
+        out.writeVarint(load.storedBytes());
+        out.writeVarint(load.requestsPerSecond());
+        out.writeVarint(load.p99Micros());
+        out.writeVarint(load.hints());
+        out.writeCount(load.partitionsCaughtUp(), Slots.COUNT);
+        if (load.vitals() != null) {
+            PeerFormat.writeEndpointLoadVitals(out, load.vitals());
+        }
         out.writeText(attributes.release(), Member.MAX_TEXT_BYTES);
         FieldCodec.writeVersions(out, attributes.versions());
         if (external != null) {
@@ -107,7 +121,7 @@ public final class GossipCodec {
         int httpPort = in.readCount(MAX_PORT);
         int respPort = in.readCount(MAX_PORT);
         int statusByte = in.readCount(Byte.MAX_VALUE);
-        int status = statusByte & ~(HAS_EXTERNAL | HAS_CLUSTER_MODE | HAS_SENTINEL);
+        int status = statusByte & ~(HAS_EXTERNAL | HAS_CLUSTER_MODE | HAS_SENTINEL | HAS_VITALS);
         if (status >= STATUSES.size()) {
             throw new MalformedException("unknown node status: " + status);
         }
@@ -118,7 +132,13 @@ public final class GossipCodec {
                         httpPort,
                         respPort,
                         STATUSES.get(status),
-                        PeerFormat.readEndpointLoad(in),
+                        new EndpointLoad(
+                                in.readVarint(),
+                                in.readVarint(),
+                                in.readVarint(),
+                                in.readVarint(),
+                                in.readCount(Slots.COUNT),
+                                (statusByte & HAS_VITALS) == 0 ? null : PeerFormat.readEndpointLoadVitals(in)),
                         in.readText(Member.MAX_TEXT_BYTES),
                         FieldCodec.readVersions(in),
                         (statusByte & HAS_EXTERNAL) == 0 ? null : PeerFormat.readExternalAddress(in),

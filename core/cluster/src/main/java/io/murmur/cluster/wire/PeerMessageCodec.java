@@ -33,7 +33,7 @@ import java.util.Arrays;
         messages = {ClientRequest.class, ClientReply.class, PeerMessage.class, Handshake.class},
         parts = {
             AdvertisedPorts.class,
-            EndpointLoad.class,
+            EndpointLoad.Vitals.class,
             ExternalAddress.class,
             PeerReply.AcknowledgedCells.class,
             PeerReply.AppliedOperation.class,

@@ -51,6 +51,7 @@ public final class DiskSpace {
     }
 
     private final Disk disk;
+    private final long totalBytes;
     private final long floorBytes;
     private final Runnable onReserveInUse;
     private volatile long measuredBytes;
@@ -63,9 +64,20 @@ public final class DiskSpace {
      */
     public DiskSpace(Disk disk, double freeDiskFloor, Runnable onReserveInUse) throws IOException {
         this.disk = disk;
-        this.floorBytes = (long) (disk.totalBytes() * freeDiskFloor);
+        this.totalBytes = disk.totalBytes();
+        this.floorBytes = (long) (totalBytes * freeDiskFloor);
         this.onReserveInUse = onReserveInUse;
         this.measuredBytes = disk.freeBytes();
+    }
+
+    /** Returns the size that the disk had when the store was opened. */
+    public long totalBytes() {
+        return totalBytes;
+    }
+
+    /** Returns the result of the last {@link #measure}. */
+    public long freeBytes() {
+        return measuredBytes;
     }
 
     private boolean isInReserve(long freeBytes) {

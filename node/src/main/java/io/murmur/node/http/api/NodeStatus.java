@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.murmur.cluster.message.EndpointLoad.Vitals;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public record NodeStatus(
             long requestsPerSecond,
             double p99Seconds,
             long hintsHeld,
+            @JsonInclude(Include.NON_NULL) @Nullable Vitals vitals,
             double phi,
             long epoch,
             String release,

@@ -2,11 +2,10 @@ package io.murmur.node.http.dashboard;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cache.eviction.CacheUsage;
-import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
+import io.murmur.inspect.Diagnosis;
 import io.murmur.model.ring.Ring;
-import io.murmur.node.control.LoadMeter;
 import io.murmur.node.http.EndpointRequest;
 import io.murmur.node.http.HttpEndpointGroup;
 import io.murmur.node.http.HttpResponder;
@@ -56,7 +55,7 @@ public final class DashboardEventsEndpoint implements HttpEndpointGroup {
     /** Messages of the failures that were already logged. */
     private final Set<String> loggedFailures = new HashSet<>();
 
-    private @Nullable LoadMeter meter;
+    private boolean isTicking;
     private @Nullable ObjectNode previousState;
     private long previousEpoch;
 
@@ -86,21 +85,21 @@ public final class DashboardEventsEndpoint implements HttpEndpointGroup {
     private void listen(EndpointRequest request, HttpResponder responder) {
         ResponseStream stream = responder.stream("text/event-stream");
         stream.send("retry: " + RETRY_MILLIS + "\n\n");
-        boolean isFirst = listeners.isEmpty() && newListeners.isEmpty();
+
         newListeners.add(stream);
         stream.onClose(() -> {
             listeners.remove(stream);
             newListeners.remove(stream);
         });
-        if (isFirst && meter == null) {
+        if (!isTicking) {
             tick();
         }
     }
 
     /** Samples the node, broadcasts the state and schedules the next update. Stops when no client is connected. */
     private void tick() {
-        if (listeners.isEmpty() && newListeners.isEmpty()) {
-            meter = null;
+        isTicking = !listeners.isEmpty() || !newListeners.isEmpty();
+        if (!isTicking) {
             previousState = null;
             return;
         }
@@ -127,43 +126,18 @@ public final class DashboardEventsEndpoint implements HttpEndpointGroup {
 
     private CompletableFuture<DashboardFeed.Snapshot> sample() {
         CompletableFuture<ClusterView> view = node.engine().queryCluster(seen -> seen);
+        CompletableFuture<Diagnosis> diagnosis = view.thenCompose(node::diagnose);
+        CompletableFuture<Map<String, CacheUsage>> usage = EngineShard.cacheUsage(node.shards());
         return EngineShard.queryAll(node.shards(), DashboardFeed.ShardSample::of)
-                .thenCombine(load(), Parts::new)
-                .thenCombine(EngineShard.cacheUsage(node.shards()), Parts::with)
                 .thenCombine(
-                        view,
-                        (parts, seen) -> new DashboardFeed.Snapshot(
-                                node.clock().wallMillis(),
-                                seen,
-                                node.readiness().notReadyReason(),
-                                parts.load(),
-                                parts.shards(),
-                                parts.uses()));
-    }
-
-    private record Parts(
-            List<DashboardFeed.ShardSample> shards,
-            @Nullable EndpointLoad load,
-            Map<String, CacheUsage> uses) {
-
-        Parts(List<DashboardFeed.ShardSample> shards, @Nullable EndpointLoad load) {
-            this(shards, load, Map.of());
-        }
-
-        Parts with(Map<String, CacheUsage> ofCaches) {
-            return new Parts(shards, load, ofCaches);
-        }
-    }
-
-    /** Measures the node's load. The first measurement only starts the interval and yields null. */
-    private CompletableFuture<@Nullable EndpointLoad> load() {
-        LoadMeter used = meter;
-        if (used != null) {
-            return used.measure().thenApply(load -> load);
-        }
-        LoadMeter first = node.loadMeter();
-        meter = first;
-        return first.measure().thenApply(ignored -> null);
+                        CompletableFuture.allOf(diagnosis, usage),
+                        (shards, ignored) -> new DashboardFeed.Snapshot(
+                                node.engine().clock().wallMillis(),
+                                view.join(),
+                                diagnosis.join(),
+                                node.history().events(),
+                                shards,
+                                usage.join()));
     }
 
     private void broadcast(DashboardFeed.Snapshot snapshot) {

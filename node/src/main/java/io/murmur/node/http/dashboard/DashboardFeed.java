@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.cache.eviction.CacheUsage;
-import io.murmur.cluster.message.EndpointLoad;
 import io.murmur.engine.ClusterView;
 import io.murmur.engine.EngineShard;
+import io.murmur.inspect.ClusterHistory;
+import io.murmur.inspect.Diagnosis;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.Member;
@@ -20,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the JSON of the dashboard's events: the {@link #ring}, the full {@link #state}, and the per-second deltas
@@ -55,16 +55,14 @@ public final class DashboardFeed {
     /**
      * A snapshot of the node's state.
      *
-     * @param atMillis wall-clock time of the snapshot
-     * @param notReadyReason why the node is not ready, or null if it is
-     * @param load the local load, fresher than the gossiped value; null if not yet measured
+     * @param atMillis cluster time of the snapshot
      * @param usageByCache local usage statistics, keyed by cache name
      */
     public record Snapshot(
             long atMillis,
             ClusterView view,
-            @Nullable String notReadyReason,
-            @Nullable EndpointLoad load,
+            Diagnosis diagnosis,
+            List<ClusterHistory.Event> events,
             List<ShardSample> shards,
             Map<String, CacheUsage> usageByCache) {}
 
@@ -100,13 +98,14 @@ public final class DashboardFeed {
         nodes.forEach(node -> line.add(indexes.get(node)));
     }
 
-    /** Returns the {@code /cluster} JSON, extended with readiness, cache, hint and repair statistics. */
+    /** Returns the {@code /cluster} JSON, extended with problems, events, and cache, hint and repair statistics. */
     public ObjectNode state(Snapshot snapshot) {
-        ObjectNode json = ApiJson.tree(cluster.cluster(snapshot.view(), false, snapshot.load()));
+        ObjectNode json = ApiJson.tree(cluster.cluster(snapshot.view(), false));
         Ring ring = snapshot.view().ring();
         json.put("at", snapshot.atMillis());
         json.put("self", self.toString());
-        json.put("awaited", snapshot.notReadyReason());
+        json.setAll(ApiJson.tree(snapshot.diagnosis()));
+        json.set("events", ApiJson.tree(snapshot.events()));
         json.set("caches", ApiJson.tree(CacheStatus.of(caches, snapshot.usageByCache())));
         ObjectNode hints = repairs.hints(
                 ring, snapshot.shards().stream().map(ShardSample::hints).toList());
@@ -117,23 +116,18 @@ public final class DashboardFeed {
                                 .map(ShardSample::sync)
                                 .toList())
                         .without(List.of("node", "shards")));
-        Map<String, JsonNode> hinted = new HashMap<>();
-        hints.path("targets").forEach(target -> hinted.put(target.path("id").asText(), target));
-        for (JsonNode each : json.path("nodes")) {
-            ObjectNode line = (ObjectNode) each;
-            String id = line.path("id").asText();
-            line.put(
-                    "hintsHere",
-                    hinted.containsKey(id) ? hinted.get(id).path("hints").asLong() : 0);
-        }
+
         return json;
     }
 
-    /** Returns the delta from a previous state. Omits unchanged nodes and lists removed nodes under {@code gone}. */
+    /** Returns a delta that omits unchanged nodes and events, and lists removed nodes under {@code gone}. */
     public ObjectNode delta(ObjectNode previous, ObjectNode now) {
         Map<String, JsonNode> before = new HashMap<>();
         previous.path("nodes").forEach(line -> before.put(line.path("id").asText(), line));
         ObjectNode delta = now.deepCopy();
+        if (now.path("events").equals(previous.path("events"))) {
+            delta.remove("events");
+        }
         ArrayNode nodes = delta.putArray("nodes");
         for (JsonNode line : now.path("nodes")) {
             JsonNode known = before.remove(line.path("id").asText());

@@ -10,8 +10,8 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -24,25 +24,15 @@ public final class DashboardFiles implements HttpEndpointGroup {
 
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-    private static final Map<String, String> FILES = Map.of(
-            "style.css",
-            "text/css; charset=utf-8",
-            "common.js",
-            SCRIPT,
-            "key.js",
-            SCRIPT,
-            "picture.js",
-            SCRIPT,
-            "data.js",
-            SCRIPT,
-            "icon.svg",
-            "image/svg+xml");
-
     @Override
     public void addTo(Routes routes) {
         File page = File.read("index.html", "text/html; charset=utf-8");
         routes.get("/", page::serve);
-        FILES.forEach((name, type) -> routes.get("/static/" + name, File.read(name, type)::serve));
+        routes.get("/static/style.css", File.read("style.css", "text/css; charset=utf-8")::serve);
+        routes.get("/static/icon.svg", File.read("icon.svg", "image/svg+xml")::serve);
+        for (String script : List.of("common.js", "key.js", "history.js", "picture.js", "data.js")) {
+            routes.get("/static/" + script, File.read(script, SCRIPT)::serve);
+        }
     }
 
     /** A static file loaded from the jar, with its ETag. */

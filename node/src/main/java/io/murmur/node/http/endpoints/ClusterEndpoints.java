@@ -42,7 +42,7 @@ final class ClusterEndpoints implements HttpEndpointGroup {
                 "/cluster",
                 (request, responder) -> render(
                         responder,
-                        view -> json.cluster(view, node.configuration().isExternalClient(request.remote()), null)));
+                        view -> json.cluster(view, node.configuration().isExternalClient(request.remote()))));
         routes.get("/gossip", (request, responder) -> render(responder, view -> json.gossip(view.endpoints())));
         routes.post("/ring/changes", this::change);
         routes.post("/ring/recovery", this::recover);

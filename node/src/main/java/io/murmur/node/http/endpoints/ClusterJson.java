@@ -159,9 +159,8 @@ public final class ClusterJson {
      * Describes all nodes known from the ring or from gossip.
      *
      * @param isExternalClient whether the client is outside the nodes' network, and needs their external addresses
-     * @param localLoad replaces the load that this node has gossiped, unless it is null
      */
-    public ClusterStatus cluster(ClusterView view, boolean isExternalClient, @Nullable EndpointLoad localLoad) {
+    public ClusterStatus cluster(ClusterView view, boolean isExternalClient) {
         Ring ring = view.ring();
         Map<NodeId, Member> known = new LinkedHashMap<>();
         if (ring != null) {
@@ -188,7 +187,7 @@ public final class ClusterJson {
                     member.zone(),
                     member.weight(),
                     state(endpoint),
-                    endpoint == null ? null : gossipOf(member, endpoint, external, id.equals(self) ? localLoad : null),
+                    endpoint == null ? null : gossipOf(member, endpoint, external),
                     role(ring, id),
                     owned.count(id),
                     owned.isEmpty() ? 0 : (double) owned.count(id) / owned.size(),
@@ -240,8 +239,7 @@ public final class ClusterJson {
         return new NodeStatus.CatchUp(done, retry, moving.size());
     }
 
-    private static NodeStatus.Gossip gossipOf(
-            Member member, EndpointView view, @Nullable ExternalAddress external, @Nullable EndpointLoad newerLoad) {
+    private static NodeStatus.Gossip gossipOf(Member member, EndpointView view, @Nullable ExternalAddress external) {
         EndpointAttributes attributes = view.state().attributes();
         String http = attributes.httpPort() == 0 ? "" : member.host() + ":" + attributes.httpPort();
         String resp = attributes.respPort() == 0 ? "" : member.host() + ":" + attributes.respPort();
@@ -251,7 +249,7 @@ public final class ClusterJson {
         if (external != null && attributes.respPort() != 0) {
             resp = external.host() + ":" + external.respPortFor(attributes.respPort());
         }
-        EndpointLoad load = newerLoad == null ? attributes.load() : newerLoad;
+        EndpointLoad load = attributes.load();
         return new NodeStatus.Gossip(
                 http,
                 resp,
@@ -259,6 +257,7 @@ public final class ClusterJson {
                 load.requestsPerSecond(),
                 load.p99Micros() / 1e6,
                 load.hints(),
+                load.vitals(),
                 view.phi(),
                 view.state().digest().ringEpoch(),
                 attributes.release(),
@@ -268,20 +267,7 @@ public final class ClusterJson {
     }
 
     static String state(@Nullable EndpointView view) {
-        if (view == null) {
-            return NodeStatus.UNKNOWN;
-        }
-        return switch (view.liveness()) {
-            case ALIVE -> "alive";
-            case SUSPECT -> "suspect";
-            case UNREACHABLE -> "unreachable";
-            case DEAD ->
-                switch (view.state().attributes().status()) {
-                    case LEFT -> "left";
-                    case STOPPING -> "stopped";
-                    case JOINING, UP, LEAVING -> "dead";
-                };
-        };
+        return view == null ? NodeStatus.UNKNOWN : view.stateName();
     }
 
     private static String role(@Nullable Ring ring, NodeId node) {
@@ -305,7 +291,7 @@ public final class ClusterJson {
             Member member = view.state().attributes().member();
             line.put("name", member.name()).put("id", member.id().toString()).put("address", member.address());
             line.put("region", member.region()).put("zone", member.zone()).put("weight", member.weight());
-            line.put("state", state(view)).setAll(ApiJson.tree(gossipOf(member, view, null, null)));
+            line.put("state", state(view)).setAll(ApiJson.tree(gossipOf(member, view, null)));
             line.put("generation", view.state().digest().generation());
             line.put("heartbeat", view.state().digest().heartbeat());
             line.put("status", view.state().attributes().status().name());

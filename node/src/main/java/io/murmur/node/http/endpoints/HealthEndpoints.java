@@ -35,6 +35,12 @@ final class HealthEndpoints implements HttpEndpointGroup {
         routes.getPublic(
                 "/health/safe-to-stop", beforeStop(health -> verdict("safe to stop", health.stopBlocker(node.self()))));
         routes.get("/cluster/safe-to-stop", beforeStop(HealthEndpoints::stopBlockers));
+        routes.get(
+                "/cluster/problems",
+                (request, responder) -> responder.respondAsync(node.engine()
+                        .queryCluster(view -> view)
+                        .thenCompose(node::diagnose)
+                        .thenApply(Response::json)));
     }
 
     private @Nullable String clusterProblem(Health health) {

@@ -1,8 +1,11 @@
 package io.murmur.node.http.endpoints;
 
+import io.murmur.engine.ClusterView;
 import io.murmur.engine.Engine;
 import io.murmur.engine.EngineShard;
+import io.murmur.inspect.ClusterHistory;
 import io.murmur.inspect.ClusterInspector;
+import io.murmur.inspect.Diagnosis;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Caches;
@@ -10,7 +13,6 @@ import io.murmur.model.ring.Ring;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.control.CacheAdmin;
 import io.murmur.node.control.ControlLoop;
-import io.murmur.node.control.LoadMeter;
 import io.murmur.node.control.Readiness;
 import io.murmur.node.http.HttpServer;
 import io.murmur.node.http.HttpStatusException;
@@ -23,6 +25,7 @@ import io.murmur.security.Security;
 import io.murmur.storage.ReplicaStore;
 import io.netty.channel.EventLoop;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -75,8 +78,8 @@ public interface NodeView {
     /** Returns the readiness check. */
     Readiness readiness();
 
-    /** Creates a load meter. Each caller needs its own, because a measurement starts the next interval. */
-    LoadMeter loadMeter();
+    /** Returns the cluster's recent load and events. */
+    ClusterHistory history();
 
     /** Returns the certificates and users, or null if security is off. */
     @Nullable
@@ -121,5 +124,13 @@ public interface NodeView {
             throw HttpStatusException.unavailable("there is no ring yet");
         }
         return ring;
+    }
+
+    /** Determines what needs an operator's attention. The future completes on the worker thread. */
+    default CompletableFuture<Diagnosis> diagnose(ClusterView view) {
+        String conflict = server().clusterCheck().conflict();
+        return readiness()
+                .health(health -> Diagnosis.of(
+                        view, conflict == null ? health.notReadyReason() : conflict, health.missingQuorum()));
     }
 }

@@ -2,8 +2,8 @@ package io.murmur.node.http.endpoints;
 
 import com.google.common.collect.Maps;
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.murmur.node.memory.MachineMemory;
 import io.prometheus.metrics.model.snapshots.Labels;
-import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.GarbageCollectorMXBean;
@@ -11,20 +11,13 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadMXBean;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Exports process and JVM metrics under the standard Prometheus names. Omits metrics that the platform does not
  * provide.
  */
 final class ProcessMetrics {
-
-    private static final Path STATUS = Path.of("/proc/self/status");
 
     private ProcessMetrics() {}
 
@@ -46,21 +39,10 @@ final class ProcessMetrics {
                 "process_start_time_seconds",
                 "Process start time in seconds since the Unix epoch.",
                 ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
-        readProcStatus("VmRSS")
+        MachineMemory.readProcStatus("VmRSS")
                 .ifPresent(bytes -> scrape.gauge("process_resident_memory_bytes", "Resident memory size.", bytes));
-        readProcStatus("VmSize")
+        MachineMemory.readProcStatus("VmSize")
                 .ifPresent(bytes -> scrape.gauge("process_virtual_memory_bytes", "Virtual memory size.", bytes));
-    }
-
-    /** Reads a size in bytes from {@code /proc/self/status}. Returns empty if it is unavailable. */
-    private static OptionalLong readProcStatus(String name) {
-        try {
-            Matcher line =
-                    Pattern.compile("(?m)^" + name + ":\\s+(\\d{1,15}) kB$").matcher(Files.readString(STATUS));
-            return line.find() ? OptionalLong.of(Long.parseLong(line.group(1)) << 10) : OptionalLong.empty();
-        } catch (IOException e) {
-            return OptionalLong.empty();
-        }
     }
 
     private static void memory(Scrape scrape) {

@@ -3,6 +3,8 @@ package io.murmur.node.http.endpoints;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -12,28 +14,34 @@ import io.murmur.inspect.ClusterQuery;
 import io.murmur.inspect.KeyNames;
 import io.murmur.model.Key;
 import io.murmur.model.ring.Ring;
+import io.murmur.node.http.api.ApiJson;
 import io.murmur.protocol.Trace;
 import io.murmur.redis.monitor.SlowLog;
 import io.murmur.redis.monitor.SlowRequest;
+import io.murmur.redis.monitor.SlowSummary;
+import io.murmur.redis.monitor.SlowSummary.Total;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /requests/slow}: the latest entries of all nodes' {@linkplain SlowLog slow logs}. A command's arguments
- * never leave its node, except for the first key.
+ * Serves {@code /requests/slow}: the latest and the slowest entries of all nodes' {@linkplain SlowLog slow logs}, and
+ * their totals by command. A command's arguments never leave its node, except for the first key.
  */
 public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.Answer> {
 
     /** Maximum number of entries in a node's answer, and in the response. */
     private static final int MAX_ENTRIES = 128;
 
-    /** An answer ends after entries of this estimated size, which only very long traces reach. */
+    /** Each list of an answer ends after entries of this estimated size, which only very long traces reach. */
     private static final long MAX_ANSWER_BYTES = 2 << 20;
 
     /**
@@ -42,7 +50,12 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
      * @param thresholdMicros negative if the log is disabled
      * @param sinceStart the number of slow requests since the node started
      */
-    public record Answer(long thresholdMicros, long sinceStart, List<Line> latestFirst) {}
+    public record Answer(
+            long thresholdMicros,
+            long sinceStart,
+            List<Line> latestFirst,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<Line> slowestFirst,
+            @JsonSetter(nulls = Nulls.AS_EMPTY) List<Total> commands) {}
 
     /**
      * One slow request.
@@ -102,15 +115,25 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
 
     @Override
     public CompletableFuture<Answer> answerLocally() {
+        long now = System.currentTimeMillis();
+        return CompletableFuture.completedFuture(new Answer(
+                log.thresholdMicros(),
+                log.total(),
+                linesOf(log.latest(MAX_ENTRIES)),
+                linesOf(log.summary().slowest(now)),
+                log.summary().totals(now)));
+    }
+
+    private List<Line> linesOf(List<SlowLog.Entry> entries) {
         List<Line> lines = new ArrayList<>();
         long bytes = 0;
-        for (SlowLog.Entry entry : log.latest(MAX_ENTRIES)) {
+        for (SlowLog.Entry entry : entries) {
             bytes += entry.bytes();
             if (bytes <= MAX_ANSWER_BYTES) {
                 lines.add(lineOf(entry));
             }
         }
-        return CompletableFuture.completedFuture(new Answer(log.thresholdMicros(), log.total(), lines));
+        return lines;
     }
 
     private Line lineOf(SlowLog.Entry entry) {
@@ -161,16 +184,31 @@ public final class SlowRequestsQuery implements ClusterQuery<SlowRequestsQuery.A
         json.put(
                 "sinceStart",
                 answersByNode.values().stream().mapToLong(Answer::sinceStart).sum());
-        ArrayNode lines = json.putArray("latestFirst");
-        answersByNode.entrySet().stream()
-                .flatMap(node -> node.getValue().latestFirst().stream().map(line -> Map.entry(node.getKey(), line)))
-                .sorted(Comparator.comparingLong(line -> -line.getValue().unixMillis()))
+        ArrayNode latest = json.putArray("latestFirst");
+        descending(answersByNode, Answer::latestFirst, Line::unixMillis)
                 .limit(MAX_ENTRIES)
-                .forEachOrdered(line -> write(lines.addObject().put("node", line.getKey()), line.getValue(), keys));
-        return json;
+                .forEachOrdered(line -> write(latest.addObject(), line.getKey(), line.getValue(), keys));
+        ArrayNode slowest = json.putArray("slowestFirst");
+        descending(
+                        answersByNode,
+                        Answer::slowestFirst,
+                        line -> line.fields().path("micros").asLong())
+                .limit(SlowSummary.MAX_SLOWEST)
+                .forEachOrdered(line -> write(slowest.addObject(), line.getKey(), line.getValue(), keys));
+        List<Total> totals = Total.sum(answersByNode.values().stream().flatMap(answer -> answer.commands().stream()));
+        return json.set("commands", ApiJson.tree(totals));
     }
 
-    private static void write(ObjectNode json, Line line, KeyNames keys) {
+    /** Returns the lines of one list of all answers, each with the name of its node. */
+    private static Stream<Map.Entry<String, Line>> descending(
+            Map<String, Answer> answersByNode, Function<Answer, List<Line>> list, ToLongFunction<Line> order) {
+        return answersByNode.entrySet().stream()
+                .flatMap(node -> list.apply(node.getValue()).stream().map(line -> Map.entry(node.getKey(), line)))
+                .sorted(Comparator.comparingLong(line -> -order.applyAsLong(line.getValue())));
+    }
+
+    private static void write(ObjectNode json, String node, Line line, KeyNames keys) {
+        json.put("node", node);
         json.put("at", Instant.ofEpochMilli(line.unixMillis()).toString()).setAll(line.fields());
         if (line.subject() != null) {
             line.subject().write(json, keys);

@@ -80,7 +80,8 @@ class SlowRequestsQueryTest {
                 .doesNotContain("an argument");
         assertThat(responseFor("open").toString()).contains("public-key").doesNotContain("private-key");
         JsonNode hidden = responseFor("other").at("/latestFirst/0");
-        assertThat(hidden.toString()).doesNotContain("-key");
+        assertThat(responseFor("other").at("/slowestFirst/0")).isEqualTo(hidden);
+        assertThat(responseFor("other").toString()).doesNotContain("-key");
         assertThat(hidden.at("/hidden").asBoolean()).isTrue();
         assertThat(hidden.at("/client/user").asText()).isEqualTo("alice");
         assertThat(hidden.at("/otherMicros").asLong()).isEqualTo(3);
@@ -106,5 +107,18 @@ class SlowRequestsQueryTest {
         SlowRequestsQuery.Answer answer = query.answerLocally().join();
         assertThat(answer.latestFirst()).isNotEmpty();
         assertThat(new ObjectMapper().writeValueAsBytes(answer).length).isLessThan(InspectMessage.MAX_ANSWER_BYTES);
+    }
+
+    @Test
+    void addsUpTheNodesAndAcceptsAnAnswerWithoutSummary() throws IOException {
+        add(1);
+        SlowRequestsQuery.Answer answer = query.answerLocally().join();
+        SlowRequestsQuery.Answer old = new ObjectMapper().readValue("{\"latestFirst\": []}", query.answerType());
+
+        JsonNode response = query.merge(Map.of("a", answer, "b", answer, "c", old), namesFor("*"));
+
+        assertThat(response.path("slowestFirst")).hasSize(2);
+        assertThat(response.path("commands"))
+                .hasToString("[{\"command\":\"eval\",\"count\":2,\"totalMicros\":20,\"maxMicros\":10}]");
     }
 }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The slow log of a node, for the requests of both Redis and Java clients (decision 0013). It serves {@code SLOWLOG} and
- * {@code /requests/slow}, and feeds the {@link LatencyMonitor}. Keeps the latest entries, up to the configured length
- * and at most 8 MiB. A fast request costs one comparison. Thread-safe.
+ * {@code /requests/slow}, and feeds the {@link LatencyMonitor} and the {@link SlowSummary}. Keeps the latest entries,
+ * up to the configured length and at most 8 MiB. A fast request costs one comparison. Thread-safe.
  */
 public final class SlowLog {
 
@@ -32,6 +32,7 @@ public final class SlowLog {
     public record Entry(long id, long unixMillis, SlowRequest request, RequestTimes times, long bytes) {}
 
     private final LatencyMonitor latencies = new LatencyMonitor();
+    private final SlowSummary summary = new SlowSummary();
     private final Deque<Entry> entries = new ArrayDeque<>();
     private long nextId;
     private long bytes;
@@ -50,6 +51,10 @@ public final class SlowLog {
 
     public LatencyMonitor latencies() {
         return latencies;
+    }
+
+    public SlowSummary summary() {
+        return summary;
     }
 
     /** Returns the threshold of the log in microseconds; negative if the log is disabled. */
@@ -95,6 +100,7 @@ public final class SlowLog {
         long unixMillis = System.currentTimeMillis();
         if (times.nanos() >= thresholdNanos) {
             Entry entry = new Entry(nextId++, unixMillis, request, times, request.bytes() + bytesOf(times.trace()));
+            summary.add(entry);
             entries.addFirst(entry);
             bytes += entry.bytes();
             trim();

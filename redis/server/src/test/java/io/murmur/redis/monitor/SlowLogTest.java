@@ -133,4 +133,26 @@ class SlowLogTest {
         log.clear();
         assertThat(log.latest(10)).isEmpty();
     }
+
+    @Test
+    void summaryKeepsARareSlowCommandForAnHour() {
+        log.add(request("keys", "*"), RequestTimes.of(3_000_000_000L));
+        long at = log.latest(1).getFirst().unixMillis();
+        for (int i = 0; i < 1000; i++) {
+            add("get", "a");
+        }
+
+        assertThat(log.latest(1000))
+                .hasSize(128)
+                .allMatch(entry -> entry.request().command().equals("get"));
+        log.clear();
+        List<SlowLog.Entry> slowest = log.summary().slowest(at + 3_600_000);
+        assertThat(slowest).hasSize(SlowSummary.MAX_SLOWEST);
+        assertThat(slowest.getFirst().request().command()).isEqualTo("keys");
+        assertThat(log.summary().totals(at + 3_600_000))
+                .containsExactly(
+                        new SlowSummary.Total("keys", 1, 3_000_000, 3_000_000),
+                        new SlowSummary.Total("get", 1000, 7000, 7));
+        assertThat(log.summary().slowest(at + 3_900_000)).doesNotContain(slowest.getFirst());
+    }
 }

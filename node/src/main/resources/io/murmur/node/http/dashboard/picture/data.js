@@ -61,6 +61,14 @@ const measured = page => [
   page.ageMillis >= 1000 && `measured ${millis(page.ageMillis)} ago`,
 ].filter(Boolean).join(", ");
 
+const slowColumns = heading => [
+  [heading, line => [
+    el("b", {}, line.command), " ", line.hidden || line.key !== undefined ? keyLink(line) : null,
+    note(clockTime(line.at), `node ${line.node}`, line.protocol, line.client.user, line.client.name, line.client.address)]],
+  ["Time", line => duration(line.micros / 1e6)],
+  ["Spent mostly on", cause, "wide"],
+];
+
 const QUESTIONS = [
   {
     id: "hot", path: "inspect/hot-keys",
@@ -105,19 +113,20 @@ const QUESTIONS = [
     summary: page => page.thresholdMillis === undefined ? "the slow log is disabled"
       : `requests of at least ${number.format(page.thresholdMillis)} ms`,
     lists: [
-      {field: "latestFirst", rows: 5, empty: "No request has been slow.", columns: [
-        ["Latest slow requests", line => [
-          el("b", {}, line.command), " ", line.hidden || line.key !== undefined ? keyLink(line) : null,
-          note(clockTime(line.at), `node ${line.node}`, line.protocol, line.client.user, line.client.name, line.client.address)]],
-        ["Time", line => duration(line.micros / 1e6)],
-        ["Spent mostly on", cause, "wide"],
+      {field: "slowestFirst", rows: 3, empty: "No request has been slow in the last hour.", columns: slowColumns("Slowest of the last hour")},
+      {field: "commands", rows: 3, columns: [
+        ["Slow in the last hour, by command", line => el("b", {}, line.command)],
+        ["Requests", line => count(line.count)],
+        ["Total", line => duration(line.totalMicros / 1e6)],
+        ["Slowest", line => duration(line.maxMicros / 1e6)],
       ]},
+      {field: "latestFirst", rows: 3, columns: slowColumns("Latest slow requests")},
     ],
   },
   {
     id: "queues", path: "inspect/queues", summary: measured,
     lists: [
-      {field: "queues", rows: 3, empty: "There are no streams, change-feed consumers or lists.", columns: [
+      {field: "queues", rows: 5, empty: "There are no streams, change-feed consumers or lists.", columns: [
         ["Queues", line => line.kind === "feed"
           ? [line.cache, note("change feed", line.group && `group ${line.group}`)]
           : [keyLink(line), note(line.cache, line.kind, line.group && `group ${line.group}`)]],
@@ -170,7 +179,7 @@ function createList(card, {field, rows, empty, columns}) {
     set(table, "hidden", lines.length === 0);
     set(none, "hidden", lines.length > 0 || empty === undefined);
     set(more, "hidden", lines.length <= rows);
-    setText(more, isExpanded ? "Show fewer" : `Show all ${lines.length}`);
+    setText(more, isExpanded ? "Show fewer" : `Show ${lines.length - rows} more`);
   }
 
   return page => {

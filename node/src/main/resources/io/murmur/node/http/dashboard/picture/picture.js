@@ -1,11 +1,14 @@
 // Renders the Cluster view from /events: "ring" on each ring change, and "state" every second (full first, then deltas).
 
 import {$, bytes, clockTime, count, duration, el, fetchJson, number, pairs, percent, plural, range, set, setText, show, svg, truncate} from "./common.js";
+import {METRICS, drawCharts, loadHistory, record} from "./history.js";
 import {keyDetails} from "./key.js";
 
-const HISTORY_MILLIS = 120_000;
+const CHART_MILLIS = 5_000;
 const SILENCE_MILLIS = 5_000;
-const LOG_LINES = 12;
+const MAX_RETRY_MILLIS = 60_000;
+const FAILURE = / is (dead|unreachable|stopped|not ready)$/;
+const MAX_NOTES = 12;
 const RECENT_KEYS = 6;
 const LABELLED_NODES = 20;
 const TAU = 2 * Math.PI;
@@ -21,7 +24,12 @@ const model = {
   zones: [], // names
   palette: new Map(), // colour indexes (zone and shade) by node id
   ring: null,
-  samples: new Map(), // by id: [{at, requests, p99, stored}]
+  events: [], // the cluster's: [{at, text, seenBy}]
+  notes: [], // events of this page's connection
+  historyDueAt: 0, // browser time at which to load the past; Infinity if it is loaded or being loaded
+  historyDelay: 1_000, // milliseconds until the next attempt, after one has failed
+  pointed: null, // id of the node under the pointer
+  chartsAt: 0, // time of the state that the charts show
   selection: null, // {kind: "node", id} | {kind: "arc", index} | {kind: "key", cache, key, page?, error?}
   hover: -1, // index of the hovered arc, or -1
   focus: 0, // index of the arc with keyboard focus
@@ -392,24 +400,23 @@ function walkRing(event) {
 // ---- the list of nodes
 
 const rows = new Map(); // by id
+$("heads").append(...METRICS.map(({label}) => el("span", {}, label)));
 
 function row(id) {
-  const metric = label => {
-    const value = el("span", {class: "value"});
-    const area = svg("path", {class: "area"}), line = svg("path", {});
-    const node = el("div", {class: "metric"}, el("span", {class: "label"}, label), value,
-      svg("svg", {class: "plot", viewBox: "0 0 120 22", preserveAspectRatio: "none", "aria-hidden": "true"}, area, line));
-    return {node, value, area, line};
-  };
   const parts = {
     sign: el("span"), name: el("span", {class: "name"}), sub: el("span", {class: "sub"}),
-    requests: metric("Requests/s"), p99: metric("p99"), stored: metric("Stored"), hints: el("span", {class: "value"}), progress: el("progress", {max: 1, hidden: true}),
+    values: METRICS.map(() => el("span", {class: "value"})), progress: el("progress", {max: 1, hidden: true}),
   };
-  parts.who = el("button", {type: "button", class: "who", "aria-pressed": "false", click: () => select(isChosen(id) ? null : {kind: "node", id})},
+  parts.who = el("button", {type: "button", class: "who", "aria-pressed": "false", click: () => toggleNode(id)},
     parts.sign, el("span", {class: "names"}, parts.name, parts.sub));
-  parts.line = el("li", {"data-id": id}, parts.who, parts.requests.node, parts.p99.node, parts.stored.node,
-    el("div", {class: "metric"}, el("span", {class: "label"}, "Hints"), parts.hints), parts.progress);
+  parts.line = el("li", {"data-id": id, pointerenter: () => pointAtNode(id), pointerleave: () => pointAtNode(null)}, parts.who,
+    ...METRICS.map(({label}, index) => el("div", {class: "metric"}, el("span", {class: "label"}, label), parts.values[index])), parts.progress);
   return parts;
+}
+
+function toggleNode(id) {
+  select(isChosen(id) ? null : {kind: "node", id});
+  $("details").scrollIntoView({block: "nearest"});
 }
 
 function drawNodes() {
@@ -441,10 +448,7 @@ function drawNode(id) {
   set(parts.who, "aria-pressed", String(isChosen(id)));
   const isQuiet = !isUp(node);
   set(parts.line, "class", isQuiet ? "quiet" : null);
-  setText(parts.requests.value, isQuiet ? "–" : count(node.requestsPerSecond ?? 0));
-  setText(parts.p99.value, isQuiet ? "–" : duration(node.p99Seconds ?? 0));
-  setText(parts.stored.value, node.loadBytes === undefined ? "–" : bytes(node.loadBytes));
-  setText(parts.hints, isQuiet ? "–" : count(node.hintsHeld ?? 0));
+  METRICS.forEach(({of, format}, index) => setText(parts.values[index], isQuiet || of(node) === undefined ? "–" : format(of(node))));
   const catchUp = node.catchUp;
   const isBehind = catchUp !== undefined && catchUp.done !== catchUp.inAll;
   set(parts.progress, "hidden", !isBehind);
@@ -454,43 +458,17 @@ function drawNode(id) {
   }
 }
 
-/** Draws the sparklines. All nodes share one scale per metric, so that they can be compared. */
+/** Draws the charts, in which the node under the pointer stands out. */
 function drawPlots() {
-  if (document.hidden || model.head === null) return;
-  const now = model.head.at;
-  for (const kind of ["requests", "p99", "stored"]) {
-    let max = 1e-9;
-    for (const samples of model.samples.values()) for (const sample of samples) max = Math.max(max, sample[kind]);
-    for (const [id, parts] of rows) {
-      const samples = model.samples.get(id) ?? [];
-      let d = "";
-      let start = 0;
-      samples.forEach((sample, index) => {
-        const x = Math.max(0, 120 - (now - sample.at) / 1000);
-        const y = 20.5 - 18.5 * sample[kind] / max;
-        if (index === 0) start = x;
-        // Step chart: each value holds until the next sample.
-        d += index === 0 ? `M${x.toFixed(1)} ${y.toFixed(1)}` : `H${x.toFixed(1)}V${y.toFixed(1)}`;
-      });
-      if (d !== "") d += "H120";
-      set(parts[kind].line, "d", d);
-      set(parts[kind].area, "d", d === "" ? "" : `${d}V22H${start.toFixed(1)}Z`);
-    }
-  }
+  if (model.head === null) return;
+  model.chartsAt = model.head.at;
+  drawCharts(model.events, new Map([...model.nodes.values()].filter(node => node.role !== "none")
+    .map(({id, name}) => [name, colourClass(id) + (model.nodes.has(model.pointed) && model.pointed !== id ? " dim" : "")])));
 }
 
-function sample(node) {
-  const at = model.head.at;
-  const samples = model.samples.get(node.id) ?? [];
-  model.samples.set(node.id, samples);
-  const isQuiet = !isUp(node);
-  const next = {
-    at, requests: isQuiet ? 0 : node.requestsPerSecond ?? 0, p99: isQuiet ? 0 : node.p99Seconds ?? 0, stored: node.loadBytes ?? 0,
-  };
-  const last = samples.at(-1);
-  const isNew = last === undefined || ["requests", "p99", "stored"].some(kind => last[kind] !== next[kind]);
-  if (isNew) samples.push(next);
-  while (samples.length > 1 && samples[1].at < at - HISTORY_MILLIS) samples.shift();
+function pointAtNode(id) {
+  model.pointed = id;
+  drawPlots();
 }
 
 $("nodes").addEventListener("keydown", event => {
@@ -569,7 +547,7 @@ function drawNodeDetails(id) {
     ["Transferred", catchUp && `${number.format(catchUp.done ?? 0)} of ${plural(catchUp.inAll, "partition")}${catchUp.lastFailure ? `; last failure: ${catchUp.lastFailure}` : ""}`],
     ["Requests", node.requestsPerSecond === undefined ? undefined : `${number.format(node.requestsPerSecond)} per second, p99 ${duration(node.p99Seconds)}`],
     ["Stored", node.loadBytes === undefined ? undefined : bytes(node.loadBytes)],
-    ["Hints", node.hintsHeld === undefined ? undefined : `${number.format(node.hintsHeld)} stored for other nodes; ${number.format(node.hintsHere)} queued for it on ${model.head.node}`],
+    ["Hints", node.hintsHeld === undefined ? undefined : `${number.format(node.hintsHeld)} stored for other nodes; ${number.format(model.head.hints.targets.find(target => target.id === id)?.hints ?? 0)} queued for it on ${model.head.node}`],
     ["Ring voter", node.votes ? "yes" : "no"], ["Ring epoch", node.epoch === undefined ? undefined : `${node.epoch}`], ["Release", node.release], ["Id", node.id],
   ]));
 }
@@ -646,22 +624,18 @@ function drawFigures() {
   figure("nodes", `${alive.length} of ${members.length}`, alive.length < members.length ? "bad" : "");
   figure("requests", count(alive.reduce((sum, node) => sum + (node.requestsPerSecond ?? 0), 0)));
   figure("p99", duration(Math.max(0, ...alive.map(node => node.p99Seconds ?? 0))));
-  figure("stored", bytes(members.reduce((sum, node) => sum + (node.loadBytes ?? 0), 0)));
+  const errors = alive.reduce((sum, node) => sum + (node.vitals?.errorsPerSecond ?? 0), 0);
+  figure("errors", alive.some(node => node.vitals) ? count(errors) : "–", errors > 0 ? "bad" : "");
   const hints = alive.reduce((sum, node) => sum + (node.hintsHeld ?? 0), 0);
   figure("hints", count(hints), hints > 0 ? "warn" : "");
   figure("epoch", `${head.epoch}`);
-  if (model.ring !== null) {
-    const {full, some, few} = ownersAlive();
-    figure("owners", share(full / model.ring.partitions), few > 0 ? "bad" : some > 0 ? "warn" : "",
-      few > 0 ? el("small", {}, `${share(few / model.ring.partitions)} without a majority`) : null);
-  }
+  figure("replication", head.replication, {complete: "", unavailable: "bad"}[head.replication] ?? "warn");
   setText($("cluster"), head.cluster);
   setText($("seen-by"), `as seen by ${head.node}`);
   const title = `${head.cluster} · Murmur`;
   if (document.title !== title) document.title = title;
   drawChange(head);
-  set($("awaited"), "hidden", !head.awaited);
-  setText($("awaited"), head.awaited ? `${head.node} is not ready: ${head.awaited}` : "");
+  drawAttention();
   const caches = $("lookup-cache");
   const names = head.caches.map(cache => cache.name);
   if ([...caches.options].map(option => option.value).join("\n") !== names.join("\n")) {
@@ -671,22 +645,24 @@ function drawFigures() {
   }
 }
 
-/** Formats a percentage without ever rounding to 0 % or 100 %. */
-const share = part => part === 0 || part === 1 ? `${part * 100} %` : percent(Math.min(.999, Math.max(.001, part)));
-
-function figure(name, text, tone = "", note = null) {
-  show($(`figure-${name}`), text, note);
+function figure(name, text, tone = "") {
+  setText($(`figure-${name}`), text);
   set($(`figure-${name}`), "class", tone || null);
 }
 
-/** Counts the partitions with all replicas up, with a majority up, and without a majority. */
-function ownersAlive() {
-  const found = {full: 0, some: 0, few: 0};
-  for (let partition = 0; partition < model.ring.partitions; partition++) {
-    const [alive, all] = leastAlive(partition, 1);
-    found[alive === all ? "full" : alive > all / 2 ? "some" : "few"]++;
+/** Says whether anything needs attention, and what to do. */
+function drawAttention() {
+  const problems = model.link !== "lost" ? model.head.problems
+    : [{critical: true, what: `This page has lost its connection to ${model.head.node}`, advice: "The figures are out of date. Open the dashboard of another node."}];
+  const withCode = text => text.split("`").map((part, index) => index % 2 === 0 ? part : el("code", {}, part));
+  const latest = model.events.findLast(event => FAILURE.test(event.text));
+  set($("attention"), "data-tone", problems.some(problem => problem.critical) ? "bad" : problems.length > 0 ? "warn" : "good");
+  if (problems.length === 0) {
+    show($("attention"), el("p", {}, el("strong", {}, "Nothing needs attention"), latest && el("span", {}, ` Earlier, ${latest.text.replace(FAILURE, " was $1")} at ${clockTime(latest.at)}.`)));
+  } else {
+    show($("attention"), el("p", {}, el("strong", {}, `${plural(problems.length, "problem needs", "problems need")} attention`)),
+      el("ul", {}, ...problems.map(({critical, what, advice}) => el("li", {}, el("b", {class: critical && "bad"}, `${what}.`), " ", el("span", {}, ...withCode(advice))))));
   }
-  return found;
 }
 
 function drawChange(head) {
@@ -760,9 +736,18 @@ function drawTable() {
 $("table").addEventListener("toggle", drawTable);
 
 function log(text) {
-  const millis = Date.now();
-  $("log").prepend(el("li", {}, el("time", {datetime: new Date(millis).toISOString()}, clockTime(millis)), el("span", {}, text)));
-  while ($("log").children.length > LOG_LINES) $("log").lastElementChild.remove();
+  model.notes = [...model.notes, {at: model.head?.at ?? Date.now(), text}].slice(-MAX_NOTES);
+  drawLog();
+}
+
+function drawLog() {
+  const events = [...model.events, ...model.notes].sort((one, other) => one.at - other.at).reverse();
+  set($("log-empty"), "hidden", events.length > 0);
+  show($("log"), ...events.map(({at, text, seenBy}) => {
+    const isFailure = FAILURE.test(text);
+    return el("li", {}, el("time", {datetime: new Date(at).toISOString()}, clockTime(at)),
+      isFailure ? el("span", {}, el("b", {class: "bad"}, text), el("span", {class: "faint"}, ` seen by ${seenBy}`)) : el("span", {}, text));
+  }));
 }
 
 // ---- event handlers
@@ -772,24 +757,23 @@ function onRing(ring) {
   model.ring = ring;
   drawn = null;
   if (model.head !== null) drawAll();
-  if (previous !== null && previous.epoch !== ring.epoch) {
-    log(`Ring changed to epoch ${ring.epoch}`);
-    // The selected key may have new replicas.
-    if (model.selection?.kind === "key") lookUp(model.selection);
-  }
+  // The selected key may have new replicas.
+  if (previous !== null && previous.epoch !== ring.epoch && model.selection?.kind === "key") lookUp(model.selection);
 }
 
 function onState(state) {
-  const isFirst = model.head === null;
-  const before = new Map([...model.nodes].map(([id, node]) => [id, condition(node).word]));
+  // A node that returns may know a part of the past that this page has missed.
+  if (state.whole || state.nodes.some(node => isUp(node) && !isUp(model.nodes.get(node.id)))) model.historyDueAt = 0;
   if (state.whole) model.nodes = new Map();
   for (const id of state.gone ?? []) model.nodes.delete(id);
   for (const node of state.nodes) model.nodes.set(node.id, node);
   const previous = model.head;
   model.head = state;
-  for (const node of model.nodes.values()) sample(node);
-  // Drop the samples of removed nodes, which would otherwise affect the charts' scale.
-  for (const id of [...model.samples.keys()]) if (!model.nodes.has(id)) model.samples.delete(id);
+  record(state.at, [...model.nodes.values()].filter(node => node.state === "alive" && node.role !== "none"));
+  if (state.events) {
+    model.events = state.events;
+    drawLog();
+  }
   const isSame = !state.whole && state.nodes.length === 0 && (state.gone ?? []).length === 0;
   const places = [...model.nodes.values()].map(node => [node.id, node.name, node.zone, node.region].join("\n")).sort().join("\n");
   if (places !== onState.places) {
@@ -801,22 +785,19 @@ function onState(state) {
     drawFigures();
     drawSelfHealing();
     drawCaches();
-    drawPlots();
   }
-  if (isFirst) {
-    log(`${[...model.nodes.values()].filter(isUp).length} of ${plural(model.nodes.size, "node")} alive`);
-    return;
+  if (state.whole || Math.abs(state.at - model.chartsAt) >= CHART_MILLIS) drawPlots();
+  if (Date.now() >= model.historyDueAt) updateHistory();
+}
+
+/** Loads the past. Retries with backoff, because overloaded nodes answer too late. */
+async function updateHistory() {
+  model.historyDueAt = Infinity;
+  if (!await loadHistory()) {
+    model.historyDueAt = Date.now() + model.historyDelay;
+    model.historyDelay = Math.min(2 * model.historyDelay, MAX_RETRY_MILLIS);
   }
-  for (const [id, node] of model.nodes) {
-    const {word} = condition(node);
-    if (before.get(id) !== word) log(`${node.name} is ${word}`);
-  }
-  for (const [id] of before) if (!model.nodes.has(id)) log(`${nameOf(id)} is no longer known`);
-  // A change can start and finish between two updates.
-  if (state.lastChange && state.lastChange.epoch !== previous.lastChange?.epoch) {
-    log(`${state.lastChange.what}: ${state.lastChange.done ? "done" : "aborted"}`);
-  }
-  if (state.change && previous.change?.what !== state.change.what) log(`${state.change.what}: started`);
+  drawPlots();
 }
 
 function drawAll() {
@@ -831,7 +812,6 @@ function drawAll() {
   drawZones();
   drawSelfHealing();
   drawCaches();
-  drawPlots();
   drawTable();
   if (model.selection !== null && model.selection.kind !== "key") drawDetails();
 }
@@ -868,6 +848,7 @@ function setConnectionState(link, what = "") {
   if (link === "live" && model.link === "lost") log("Reconnected");
   model.link = link;
   document.body.dataset.link = link;
+  if (model.head !== null) drawAttention();
   setText($("link-text"), link === "live" ? "Live" : `${what} since ${clockTime(model.lastEventAt)}; reconnecting`);
 }
 
