@@ -1,5 +1,6 @@
 package io.murmur.quorum.transaction;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -78,10 +79,9 @@ final class GroupCommit {
     /** Returns a key with the replicas of the oldest possible group, or else preferably one that this node stores. */
     private Key chooseKey(TransactionCall<?> call) {
         for (Set<NodeId> replicas : groups.keySet()) {
-            for (Key key : call.keys()) {
-                if (replicas.containsAll(coordinator.plan(key).owners())) {
-                    return key;
-                }
+            Key key = keyOn(replicas, call);
+            if (key != null) {
+                return key;
             }
         }
         return call.keys().stream()
@@ -90,15 +90,29 @@ final class GroupCommit {
                 .orElse(call.keys().iterator().next());
     }
 
-    /** Returns {@code preferred}, or a key with the group's replicas if the requests are a group with other ones. */
+    /**
+     * Returns {@code preferred}, or a key with the group's replicas if more requests need those. A request that has
+     * joined through a common key may not need them.
+     */
     Key keyWithCommonReplicas(List<TransactionCall<?>> calls, Key preferred) {
         for (TransactionCall<?> call : calls) {
-            Key groupKey = call.groupKey();
-            if (groupKey != null) {
-                return replicasOf(groupKey).equals(replicasOf(preferred)) ? preferred : groupKey;
+            Key key = call.groupKey();
+            if (key != null) {
+                return countUsers(calls, key) > countUsers(calls, preferred) ? key : preferred;
             }
         }
         return preferred;
+    }
+
+    /** Returns the number of requests that have a key on the replicas of {@code key}. */
+    private long countUsers(List<TransactionCall<?>> calls, Key key) {
+        Set<NodeId> replicas = replicasOf(key);
+        return calls.stream().filter(call -> keyOn(replicas, call) != null).count();
+    }
+
+    private @Nullable Key keyOn(Set<NodeId> replicas, TransactionCall<?> call) {
+        return Iterables.find(
+                call.keys(), key -> replicas.containsAll(coordinator.plan(key).owners()), null);
     }
 
     private Set<NodeId> replicasOf(Key key) {

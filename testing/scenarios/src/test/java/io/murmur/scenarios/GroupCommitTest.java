@@ -7,6 +7,7 @@ import static io.murmur.scenarios.TransactionCluster.keys;
 import static io.murmur.scenarios.TransactionCluster.slowest;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.murmur.engine.Engine;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.quorum.common.QuorumCounter;
@@ -153,6 +154,31 @@ class GroupCommitTest {
         if (mutant == Mutant.NONE) {
             assertThat(independent.result()).containsExactly(0);
         }
+        cluster.finish();
+    }
+
+    @Test
+    void requestThatJoinsByCommonKeyDoesNotNeedTheReplicasOfTheGroup() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);
+        List<NodeId> silent = dispensableNodes(cluster);
+        Key common = KEYS.getFirst();
+        Engine engine = cluster.engine(FIRST);
+        List<Key> distant = IntStream.range(0, 400)
+                .mapToObj(tag -> List.of(key("{" + tag + "}a"), key("{" + tag + "}b")))
+                .filter(pair -> cluster.replicasOf(pair.getFirst()).containsAll(silent))
+                .filter(pair -> engine.shardOf(pair.getFirst()).equals(engine.shardOf(common)))
+                .findFirst()
+                .orElseThrow();
+        cluster.hold(sent -> silent.contains(sent.to()) && sent.is(TransactionStage.DECIDE));
+
+        cluster.increment(FIRST, OTHER);
+        cluster.increment(FIRST, List.of(distant.get(0)));
+        cluster.increment(FIRST, List.of(distant.get(1), common));
+        List<Pending<List<Integer>>> joined = incrementEach(cluster, List.of(common, common));
+        cluster.world.run(Duration.ofMillis(600));
+
+        assertThat(cluster.total(QuorumCounter.TRANSACTIONS_GROUPED)).isEqualTo(1);
+        assertThat(joined).allMatch(Pending::hasEnded);
         cluster.finish();
     }
 
