@@ -167,6 +167,9 @@ class UserCommandTest {
         cluster.awaitConnected();
 
         assertThat(user(1, "add shop --generate-token").err()).contains("security is optional");
+        assertThat(user(1, "change root --generate-token").out())
+                .as("a change that has failed with a timeout could still replace the token")
+                .hasSize(43);
         assertThat(user(0, "list").out()).doesNotContain("root");
     }
 }

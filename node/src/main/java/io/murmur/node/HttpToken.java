@@ -3,14 +3,13 @@ package io.murmur.node;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Secret;
 import io.murmur.node.config.Setting;
+import io.murmur.security.SecretHash;
 import io.murmur.storage.file.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.SecureRandom;
-import java.util.Base64;
 
 /**
  * The bearer token required by HTTP requests that change state. Unless configured, it is generated at the first start
@@ -23,8 +22,6 @@ public record HttpToken(Secret secret, String location) {
 
     /** Name of the generated token file in the data directory. */
     public static final String FILE = "http-token";
-
-    private static final int RANDOM_BYTES = 32;
 
     /**
      * Returns the configured or stored token, or generates one.
@@ -67,12 +64,10 @@ public record HttpToken(Secret secret, String location) {
 
     /** Writes a random token to a file atomically, with owner-only permissions from the start. */
     private static void generate(Path file) throws IOException {
-        byte[] random = new byte[RANDOM_BYTES];
-        new SecureRandom().nextBytes(random);
         Path temporary = file.resolveSibling(FILE + ".tmp");
         Files.deleteIfExists(temporary);
         Files.createFile(temporary, FileDisk.ownerOnly(file));
-        Files.writeString(temporary, Base64.getUrlEncoder().withoutPadding().encodeToString(random) + "\n");
+        Files.writeString(temporary, SecretHash.OfToken.newToken() + "\n");
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,7 +66,7 @@ public final class UserCommand extends Subcommand.Group {
         @Override
         void run() throws IOException, InterruptedException {
             submit(node, fields(true, true).put("change", "add"), "added", err());
-            token().ifPresent(out()::println);
+            token.ifPresent(out()::println);
         }
     }
 
@@ -82,12 +81,13 @@ public final class UserCommand extends Subcommand.Group {
         @Override
         void run() throws IOException, InterruptedException {
             ObjectNode fields = fields(false, hasNewPassword);
-            if (fields.size() == 1 || (hasNewPassword && token().isPresent())) {
+            if (fields.size() == 1 || (hasNewPassword && token.isPresent())) {
                 throw new IllegalArgumentException(
                         "pass --right, --channel, or one of --new-password and --generate-token");
             }
+            // A change that times out may still replace the token, even that of the only administrator.
+            token.ifPresent(out()::println);
             submit(node, fields.put("change", "change"), "changed", err());
-            token().ifPresent(out()::println);
         }
     }
 
@@ -114,7 +114,7 @@ public final class UserCommand extends Subcommand.Group {
             out().println(fields(true, true).properties().stream()
                     .map(field -> field.getKey() + ": " + field.getValue())
                     .collect(Collectors.joining("\n  ", "- ", "")));
-            token().ifPresent(token -> err().println("token (shown only once): " + token));
+            token.ifPresent(token -> err().println("token (shown only once): " + token));
         }
     }
 
@@ -150,7 +150,8 @@ public final class UserCommand extends Subcommand.Group {
                         + " monitor, otherwise all)")
         private List<String> channels = new ArrayList<>();
 
-        private @Nullable String token;
+        /** The token that {@link #fields} has generated. */
+        Optional<String> token = Optional.empty();
 
         abstract void run() throws IOException, InterruptedException;
 
@@ -165,11 +166,6 @@ public final class UserCommand extends Subcommand.Group {
             }
         }
 
-        /** Returns the token that {@link #fields} has generated. */
-        Optional<String> token() {
-            return Optional.ofNullable(token);
-        }
-
         /** Returns the options as the fields of an entry in the users file. Only a new user gets default rights. */
         ObjectNode fields(boolean isNew, boolean readsPassword) throws IOException {
             Map<String, List<String>> byCache = rightsByCache();
@@ -177,8 +173,8 @@ public final class UserCommand extends Subcommand.Group {
             Users.user(Users.checkedName(name), SecretHash.OfToken.of(""), byCache, channels);
             ObjectNode fields = AdminHttpClient.JSON.createObjectNode().put("name", name);
             if (generatesToken) {
-                token = SecretHash.OfToken.newToken();
-                fields.put("token", SecretHash.OfToken.of(token).text());
+                token = Optional.of(SecretHash.OfToken.newToken());
+                fields.put("token", SecretHash.OfToken.of(token.get()).text());
             } else if (readsPassword) {
                 fields.put(
                         "password", SecretHash.OfPassword.create(readPassword()).text());

@@ -53,7 +53,8 @@ public final class UserFollower {
      * Starts to follow the ring. Call it at most once.
      *
      * @param id a random id for the pings
-     * @param initial the users to propose if the cluster has never had any, or {@link ClusterUsers#UNSET}
+     * @param initial the users to propose if the cluster has never had any, or {@link ClusterUsers#UNSET}; they also
+     *     apply while the ring's version cannot store users
      * @param listener may receive the same users repeatedly
      */
     public void start(long id, ClusterUsers initial, Consumer<ClusterUsers> listener) {
@@ -97,11 +98,13 @@ public final class UserFollower {
                 || (isRegionEnough
                         && confirmedShare(ring, member -> member.region().equals(self.region())) >= 0.5);
         boolean isUnset = ring.users().equals(ClusterUsers.UNSET);
-        if (isUnset && !initial.equals(ClusterUsers.UNSET) && ring.version() >= ClusterVersion.V6) {
+        ClusterUsers users = isUnset ? initial : ring.users();
+        boolean hasNone = users.equals(ClusterUsers.UNSET);
+        if (isUnset && !hasNone && ring.version() >= ClusterVersion.V6) {
             // If another ring wins the epoch, its adoption repeats this check.
             consensus.endEpoch(ring.withUsers(initial));
-        } else if (hasCaughtUp || isUnset) {
-            listener.accept(ring.users());
+        } else if (hasCaughtUp || hasNone) {
+            listener.accept(users);
         }
     }
 

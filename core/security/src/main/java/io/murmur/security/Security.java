@@ -27,7 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,7 +70,7 @@ public final class Security implements AutoCloseable {
                 () -> Certificates.load(files, now()));
         Path file = files.users();
         this.fileUsers = new FileReloader<>(
-                "users", Stream.ofNullable(file).toList(), () -> file == null ? Users.NONE : Users.read(file));
+                "users", file == null ? List.of() : List.of(file), () -> file == null ? Users.NONE : Users.read(file));
         this.users = fileUsers.current();
         Path initial = files.initialUsers();
         // While security is optional, anyone can act as a node and read the ring.

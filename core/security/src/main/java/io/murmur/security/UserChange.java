@@ -30,7 +30,8 @@ record UserChange(
                 requester == null || before.administrators().anyMatch(requester::hasSameLogin),
                 "you are no longer an administrator; log in as another user");
         String name = Users.checkedName(fields.path("name").asText(""));
-        require(file.named(name) == null, "user '" + name + "' is in the users file; edit that file on every node");
+        String hidden = cluster.named(name) == null ? "" : ", and repeat this command for the cluster's user";
+        require(file.named(name) == null, "user '" + name + "' is in the users file; edit it on every node" + hidden);
         Map<String, ObjectNode> entries = cluster.entries();
         ObjectNode entry = entries.remove(name);
         if (kind.equals("add")) {
@@ -44,7 +45,8 @@ record UserChange(
             }
             entries.put(name, entry.setAll(fields));
         }
-        Users next = Users.parse(entries.values());
+        // No node could start with a ring that it cannot decode, for example because of deeply nested JSON.
+        Users next = Users.decode(Users.parse(entries.values()).encode());
         require(
                 before.administrators().findAny().isEmpty()
                         || file.overriding(next).administrators().findAny().isPresent(),

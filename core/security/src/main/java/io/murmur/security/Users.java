@@ -18,6 +18,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -78,10 +79,8 @@ public final class Users {
      *
      * @throws IllegalArgumentException if an entry is invalid, or two have the same name or token
      */
-    static Users parse(Iterable<? extends JsonNode> entries) {
-        List<User> all = new ArrayList<>();
-        entries.forEach(entry -> all.add(user(entry)));
-        Users users = of(all);
+    static Users parse(Collection<? extends JsonNode> entries) {
+        Users users = of(entries.stream().map(Users::user).toList());
         entries.forEach(entry -> users.entries.put(entry.path("name").asText(), entry.deepCopy()));
         return users;
     }
@@ -89,7 +88,7 @@ public final class Users {
     /** Parses the users of a ring, and fails like {@link #parse}. */
     static Users decode(ClusterUsers users) {
         try {
-            return parse(JSON.readTree(users.json()));
+            return parse(JSON.readTree(users.json()).valueStream().toList());
         } catch (JacksonException e) {
             // Omit the cause, which may quote a hash.
             throw new IllegalArgumentException("the cluster's users are not valid JSON");
@@ -101,7 +100,7 @@ public final class Users {
         try {
             return new ClusterUsers(JSON.writeValueAsString(entries.values()));
         } catch (JacksonException e) {
-            throw new IllegalStateException(e);
+            throw new IllegalArgumentException("the users are nested too deeply", e);
         }
     }
 
@@ -170,7 +169,7 @@ public final class Users {
                 throw new IllegalArgumentException(
                         "the file must be a list of users, '- name: ...', and hold at least one");
             }
-            return parse(root);
+            return parse(root.valueStream().toList());
         } catch (NoSuchFileException e) {
             throw new IOException(file + " cannot be read: there is no such file", e);
         } catch (JacksonException e) {
@@ -248,9 +247,7 @@ public final class Users {
         if (!list.isArray()) {
             throw new IllegalArgumentException(subject + " must be a list, such as " + example);
         }
-        List<String> texts = new ArrayList<>();
-        list.forEach(element -> texts.add(element.asText("")));
-        return texts;
+        return list.valueStream().map(element -> element.asText("")).toList();
     }
 
     /**

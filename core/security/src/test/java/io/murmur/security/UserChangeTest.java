@@ -80,13 +80,16 @@ class UserChangeTest {
             file = Users.parse(List.of(entry));
             assertThat(file.overriding(Users.decode(users)).all()).isEqualTo(file.all());
         }
-        assertRejected("remove", named("root"), "is in the users file");
+        assertRejected("remove", named("root"), "is in the users file; edit it on every node, and repeat this command");
     }
 
     @Test
     void rejectsInvalidOrOversizedEntry() {
         assertRejected("add", entry("x", "reed"), "is not one of");
         assertRejected("add", entry("root", "read").put("name", "x"), "same token");
+        ObjectNode deep = entry("x", "read");
+        deep.withObject("/password".repeat(999));
+        assertRejected("add", deep, "not valid JSON");
         ObjectNode large = entry("x", "read");
         IntStream.range(0, 300).forEach(i -> large.withArray("channels").add("&" + i + "é".repeat(150)));
         assertRejected("add", large, "would exceed 256 KiB");
