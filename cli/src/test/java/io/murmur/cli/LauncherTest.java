@@ -180,6 +180,16 @@ final class LauncherTest {
         }
     }
 
+    @Test
+    void selectsACollectorUnlessTheUserDoes() throws IOException, InterruptedException {
+        String print = "-XX:+PrintCommandLineFlags ";
+
+        assertThat(output(start("demo", "JAVA_TOOL_OPTIONS", print + "-XX:+UseG1GC")))
+                .contains("-XX:+UseG1GC");
+        assertThat(output(start("demo", print + "-XX:+UseTLAB -XX:MaxGCPauseMillis=50")))
+                .contains("-XX:+UseSerialGC");
+    }
+
     // ---- Fake build
 
     private static void buildMain(String build) throws IOException {
@@ -262,12 +272,16 @@ final class LauncherTest {
     }
 
     private static Process start(String command, String javaOptions) throws IOException {
+        return start(command, "MURMUR_JAVA_OPTIONS", javaOptions);
+    }
+
+    private static Process start(String command, String variable, String javaOptions) throws IOException {
         ProcessBuilder launcher = new ProcessBuilder(
                         "bash", target.resolve("murmur").toString(), command)
                 .redirectError(
                         ProcessBuilder.Redirect.appendTo(home.resolve("errors").toFile()));
         launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        launcher.environment().put("MURMUR_JAVA_OPTIONS", javaOptions);
+        launcher.environment().put(variable, javaOptions);
         return launcher.start();
     }
 

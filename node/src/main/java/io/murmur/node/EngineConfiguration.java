@@ -110,7 +110,8 @@ final class EngineConfiguration {
                 configuration.memory().rowCacheBytes(),
                 configuration.logSegmentBytes(),
                 defaults.maxLogSegments(),
-                configuration.syncInterval(), // One batch fills while another is logged.
+                configuration.syncInterval(),
+                // One batch fills while another is logged.
                 Math.min(
                         defaults.maxPendingBytes(),
                         configuration.memory().bytes(HeapShare.COMMIT_LOG) / 2 / configuration.shards()),
