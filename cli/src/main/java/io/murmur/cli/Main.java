@@ -77,7 +77,7 @@ public final class Main extends Subcommand {
                             AcceptLossCommand.class,
                             UpgradeCommand.class,
                             RolloutCommand.class)),
-            new Section("Secure a cluster", List.of(UserCommand.class)),
+            new Section("Secure a cluster", List.of(InitCommand.class, UserCommand.class)),
             new Section(
                     "Back up and move data",
                     List.of(BackupCommand.class, MigrateCommand.class, ImportCommand.class, ExportCommand.class)));

@@ -47,6 +47,10 @@ class HealthTest {
 
             cluster.stop("b");
             Await.until("a is needed", () -> status(a, "safe-to-stop") == 503);
+            assertThat(runStatus(a, "--safe-to-stop c --wait 1ms"))
+                    .startsWith("1 ")
+                    .contains("timed out after 1ms");
+            assertThat(runStatus(a, "--wait soon")).startsWith("2 --wait is 'soon'");
             assertThat(status(a, "cluster")).isEqualTo(200);
             assertThat(runStatus(a, "--safe-to-stop c"))
                     .startsWith("4 Not safe to stop c")
@@ -76,7 +80,7 @@ class HealthTest {
     void memberMustAnswerItsPeersButNeedsNoHttpPort(@TempDir Path folder) throws Exception {
         try (TestCluster cluster = TestCluster.started(folder, "a", "b", "c")) {
             Node a = cluster.node("a");
-            Await.until("c may stop", () -> runStatus(a, "--safe-to-stop c").startsWith("0 "));
+            assertThat(runStatus(a, "--safe-to-stop c --wait 40s")).startsWith("0 ");
             Node b = cluster.node("b");
 
             CompletableFuture<Boolean> resumed = new CompletableFuture<>();

@@ -114,10 +114,11 @@ class KubernetesUpgradeTest {
 
     /** Creates the Secrets of the nodes, and one for each user. */
     private void createSecrets(String... users) throws IOException {
-        Shell.run(List.of("./certificates", folder.toString(), "murmur,*.murmur-nodes.default.svc.cluster.local"));
+        String pki = folder.resolve("pki").toString();
+        Shell.run(List.of("../murmur", "init", pki, "murmur,*.murmur-nodes.default.svc.cluster.local"));
         String create = "kubectl create secret generic ";
-        String ca = " --from-file ca.crt=" + folder + "/ca.pem";
-        run(create + "tls --from-file tls.crt=%1$s/murmur.pem,tls.key=%1$s/murmur.key".formatted(folder) + ca);
+        String ca = " --from-file ca.crt=" + pki + "/ca.pem";
+        run(create + "tls --from-file tls.crt=%1$s.pem,tls.key=%1$s.key".formatted(pki + "/hosts/murmur/node") + ca);
         StringBuilder entries = new StringBuilder();
         for (String user : users) {
             String password = password(user);

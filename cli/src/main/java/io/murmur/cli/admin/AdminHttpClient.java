@@ -122,8 +122,18 @@ final class AdminHttpClient {
     /** Returns why a node considers it unsafe to be stopped, or null if it is safe. Needs no credentials. */
     @Nullable
     String stopProblem(String nodeAddress) throws IOException, InterruptedException {
+        return healthProblem(nodeAddress, "/health/safe-to-stop");
+    }
+
+    /** Returns why the contacted node cannot serve every key, or null if it can. Needs no credentials. */
+    @Nullable
+    String clusterProblem() throws IOException, InterruptedException {
+        return healthProblem(address, "/health/cluster");
+    }
+
+    private @Nullable String healthProblem(String nodeAddress, String path) throws IOException, InterruptedException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri(nodeAddress, "/health/safe-to-stop")).timeout(REQUEST_TIMEOUT);
+                HttpRequest.newBuilder(uri(nodeAddress, path)).timeout(REQUEST_TIMEOUT);
         HttpResponse<String> response = send(nodeAddress, request, HttpResponse.BodyHandlers.ofString());
         return response.statusCode() == 200
                 ? null

@@ -4,6 +4,7 @@ import io.murmur.cli.common.Subcommand;
 import io.murmur.cluster.message.EndpointLoad.Vitals;
 import io.murmur.inspect.Diagnosis;
 import io.murmur.migration.progress.ByteSizes;
+import io.murmur.node.config.Setting;
 import io.murmur.node.http.api.ApiJson;
 import io.murmur.node.http.api.ChangeStatus;
 import io.murmur.node.http.api.ClusterStatus;
@@ -36,6 +37,7 @@ import picocli.CommandLine.ParameterException;
 public final class StatusCommand extends Subcommand {
 
     private static final int NOT_SAFE_EXIT_CODE = 4;
+    private static final long POLL_MILLIS = 500;
 
     @Mixin
     private AdminHttpClient node = new AdminHttpClient();
@@ -56,11 +58,21 @@ public final class StatusCommand extends Subcommand {
                             + " if security may be turned on, and with 4 if not")
     private boolean showsSecurity;
 
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            description = "first wait up to this time, such as 5m, until the contacted node can serve every key and"
+                    + " --safe-to-stop, if given, succeeds; exit with 1 after the time")
+    private @Nullable String maxWait;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if ((json || showsSecurity) && nodeToStop != null) {
             throw new ParameterException(
                     command(), (json ? "--json" : "--security") + " and --safe-to-stop cannot be combined");
+        }
+        if (maxWait != null) {
+            await(maxWait);
         }
         if (showsSecurity) {
             return checkSecurity(node.security(), out());
@@ -147,6 +159,39 @@ public final class StatusCommand extends Subcommand {
             // A node of the previous release lacks the endpoint.
             out.println("Cannot check for problems: " + e.getMessage());
         }
+    }
+
+    /** Polls until the conditions of {@code --wait} hold, and prints each new reason for waiting. */
+    private void await(String duration) throws IOException, InterruptedException {
+        long deadline;
+        try {
+            deadline = System.nanoTime() + Setting.duration(duration).toNanos();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command(), "--wait is '" + duration + "': " + e.getMessage());
+        }
+        String printed = "";
+        for (String reason = reasonToWait(); reason != null; reason = reasonToWait()) {
+            if (System.nanoTime() - deadline >= 0) {
+                throw new IOException("timed out after " + duration + ": " + reason);
+            }
+            if (!reason.equals(printed)) {
+                err().println("Waiting: " + reason);
+                printed = reason;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private @Nullable String reasonToWait() throws IOException, InterruptedException {
+        String problem;
+        try {
+            problem = node.clusterProblem();
+        } catch (IOException e) {
+            return String.valueOf(e.getMessage());
+        }
+        return problem != null || nodeToStop == null
+                ? problem
+                : StopSafety.query(node, node.cluster()).blocker(nodeToStop);
     }
 
     private int checkSecurity(SecurityStatus security, PrintWriter out) {

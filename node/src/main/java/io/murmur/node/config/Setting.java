@@ -359,7 +359,7 @@ public enum Setting {
     }
 
     /** Parses a duration such as {@code 500ms}, {@code 1s} or {@code 30m}. */
-    static Duration duration(String text) {
+    public static Duration duration(String text) {
         Matcher matcher = DURATION.matcher(text.strip());
         if (!matcher.matches()) {
             throw new IllegalArgumentException("a duration is a number with the unit ms, s, m, h or d, such as 500ms");

@@ -1,6 +1,5 @@
 package io.murmur.testing.system;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.RedisURI;
@@ -305,21 +304,20 @@ class SecurityRolloutTest {
     }
 
     /** Creates a CA and the nodes' certificates in a folder, and returns the CA's certificate. */
-    private static String createAuthority(String folder) throws IOException, InterruptedException {
-        Process script = new ProcessBuilder(
-                        "../../docker/certificates", FOLDER.resolve(folder).toString(), "a", "b", "c")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(script.getInputStream().readAllBytes(), UTF_8);
-        assertThat(script.waitFor()).as(output).isZero();
+    private static String createAuthority(String folder) throws IOException {
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+        int exitCode = Main.run(writer, writer, "init", FOLDER.resolve(folder).toString(), "a", "b", "c");
+        assertThat(exitCode).as("%s", output).isZero();
         return Files.readString(FOLDER.resolve(folder).resolve("ca.pem"));
     }
 
     private static void installCertificates(String folder) throws IOException {
-        for (String file : List.of("a.pem", "a.key", "b.pem", "b.key", "c.pem", "c.key")) {
-            replace(
-                    FOLDER.resolve(file),
-                    Files.readString(FOLDER.resolve(folder).resolve(file)));
+        for (String node : List.of("a", "b", "c")) {
+            for (String suffix : List.of(".pem", ".key")) {
+                Path file = FOLDER.resolve(Path.of(folder, "hosts", node, "node" + suffix));
+                replace(FOLDER.resolve(node + suffix), Files.readString(file));
+            }
         }
     }
 
