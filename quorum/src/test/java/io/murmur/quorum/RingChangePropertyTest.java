@@ -9,6 +9,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks under random schedules that reads see acknowledged writes while the ring changes. */
 class RingChangePropertyTest {
@@ -51,6 +53,13 @@ class RingChangePropertyTest {
     @Test
     void newReplicaKnowsAncestryOfItsOwnProposal() {
         plannedRingChangeFailsNoRequest(802352629);
+    }
+
+    /** A key moves while an operation is in doubt, and only a former replica has a link of its ancestry. */
+    @ParameterizedTest
+    @ValueSource(longs = {1002902, 1003977, 1004076, 1004403, 1005702, 1006654})
+    void formerReplicasResolveProposalInDoubt(long seed) {
+        plannedRingChangeFailsNoRequest(seed);
     }
 
     /** Guards against the properties above passing vacuously. */

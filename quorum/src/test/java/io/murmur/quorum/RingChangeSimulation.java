@@ -355,12 +355,7 @@ final class RingChangeSimulation {
                     });
                     raise(version);
                 }
-                case CasOutcome.Failed<Optional<Cell.Live>> failed -> {
-                    // A plain write may have overwritten a proposal that a ring change left in doubt.
-                    if (failed.failure().effect() == Failure.Effect.NONE || !isPlanned) {
-                        failures.add(failed.failure());
-                    }
-                }
+                case CasOutcome.Failed<Optional<Cell.Live>> failed -> failures.add(failed.failure());
             }
         });
     }

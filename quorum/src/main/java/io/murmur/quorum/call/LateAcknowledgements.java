@@ -205,7 +205,7 @@ public final class LateAcknowledgements {
         }
 
         @Override
-        public void receiveFromFallback(long replyId, NodeId fallbackNode, PeerReply reply) {
+        public void receiveFromNonReplica(long replyId, NodeId fallbackNode, PeerReply reply) {
             int index = fallbackNodes == null ? -1 : fallbackNodes.indexOf(fallbackNode);
             if (replyId != id || index < 0 || (unacknowledged & (1 << index)) == 0) {
                 return;

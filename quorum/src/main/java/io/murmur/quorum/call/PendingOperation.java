@@ -21,7 +21,7 @@ public interface PendingOperation extends PeerCalls.ReplyHandler {
             if (index >= 0) {
                 receive(reply.id(), index, reply);
             } else {
-                receiveFromFallback(reply.id(), from, reply);
+                receiveFromNonReplica(reply.id(), from, reply);
             }
         }
     }
@@ -34,8 +34,8 @@ public interface PendingOperation extends PeerCalls.ReplyHandler {
      */
     void receive(long id, int index, PeerReply reply);
 
-    /** Handles a fallback node's reply. Only writes use fallback nodes. */
-    default void receiveFromFallback(long id, NodeId fallbackNode, PeerReply reply) {}
+    /** Handles the reply of a node outside the plan: a fallback node or a former replica. */
+    default void receiveFromNonReplica(long id, NodeId from, PeerReply reply) {}
 
     /** Called when a newer ring is adopted, even if this operation's replicas are unchanged. */
     void ringChanged();

@@ -76,7 +76,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A promise is valid only for one epoch of the partition. When the epoch changes, the proposer restarts with a new
  * ballot. It first waits briefly for the replies to a proposal in flight, because new replicas receive cells without
- * their ancestry, and may be unable to determine its outcome.
+ * their ancestry. If their promises leave an outcome unknown, it asks the former replicas for the missing links.
  */
 final class CasProposer implements PendingOperation {
 
@@ -552,6 +552,15 @@ final class CasProposer implements PendingOperation {
         }
     }
 
+    @Override
+    public void receiveFromNonReplica(long replyId, NodeId from, PeerReply reply) {
+        if (replyId == id
+                && state instanceof Preparing preparing
+                && preparing.round().recordLinks(from, reply)) {
+            advance(preparing);
+        }
+    }
+
     private void advance(InRound current) {
         CasRound round = current.round();
         if (round.responses().isMet()) {
@@ -719,6 +728,9 @@ final class CasProposer implements PendingOperation {
         } else if (undecided != null || doubts.needsMorePromises(round)) {
             if (round.preemptingVersion() != null) {
                 onPreempted(round, round.preemptingVersion());
+            } else if (!round.awaitsReplies() && round.askFormerReplicas()) {
+                // A node that has left may have stopped, so another round would not help.
+                timer.startRound(deadlineNanos, () -> validateTags(preparing));
             } else if (!round.awaitsReplies()) {
                 validateTags(preparing);
             }

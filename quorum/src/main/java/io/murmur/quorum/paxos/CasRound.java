@@ -8,7 +8,9 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
+import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.BatchMasks;
@@ -20,6 +22,7 @@ import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ResponseTracker;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,9 @@ final class CasRound {
 
     /** The digest that confirms the near replica's cell; used only with a digest request. */
     private @Nullable Digest expected;
+
+    /** The former replicas whose links are outstanding; null until they are asked. */
+    private @Nullable Set<NodeId> formerReplicas;
 
     private int contacted;
     private int replied;
@@ -186,6 +192,36 @@ final class CasRound {
             sent = accept.unconditional();
         }
         context.requests().send(trace, plan, index, sent, trace.reason());
+    }
+
+    /**
+     * Asks the key's former replicas, once per prepare phase, for the links that its new replicas did not receive with
+     * the cells. Returns whether a reply is outstanding.
+     */
+    boolean askFormerReplicas() {
+        if (formerReplicas == null
+                && request instanceof PeerRequest.Prepare prepare
+                && plan.ring().version() >= ClusterVersion.V6) {
+            PeerRequest query = new PeerRequest.Prepare(
+                    prepare.id(),
+                    prepare.epoch(),
+                    prepare.deadlineNanos(),
+                    prepare.key(),
+                    Version.ZERO,
+                    prepare.since());
+            formerReplicas = context.plans().formerReplicas(prepare.key(), plan);
+            formerReplicas.forEach(node -> context.environment().network().send(node, query));
+        }
+        return formerReplicas != null && !formerReplicas.isEmpty();
+    }
+
+    /** Records the reply of a former replica. Returns false if none was expected from that node. */
+    boolean recordLinks(NodeId from, PeerReply reply) {
+        boolean isExpected = formerReplicas != null && formerReplicas.remove(from);
+        if (isExpected && reply instanceof PeerReply.Promised answer) {
+            promised().addLinks(answer.links());
+        }
+        return isExpected;
     }
 
     /** Asks only the near replica for a promise. */

@@ -26,6 +26,7 @@ final class PrepareResponses {
 
     private final @Nullable Cell[] cells;
     private final List<PeerReply.Promised> promises = new ArrayList<>();
+    private final List<ProposalRecord> links = new ArrayList<>();
     private int settled;
 
     /** The replicas that have reported their {@link PeerReply.AcknowledgedCells}. */
@@ -46,6 +47,7 @@ final class PrepareResponses {
         cells[index] = promise.cell();
         settled |= promise.settled() ? 1 << index : 0;
         promises.add(promise);
+        addLinks(promise.links());
         PeerReply.AcknowledgedCells acknowledged = promise.history().acknowledged();
         if (acknowledged != null) {
             reporting |= 1 << index;
@@ -54,6 +56,11 @@ final class PrepareResponses {
             addReplica(index, acknowledged.uncertain(), countedOn);
             plainWrites.addAll(acknowledged.plainWrites());
         }
+    }
+
+    /** Adds links from any node. A cell's link never changes, and does not imply that the cell was accepted. */
+    void addLinks(List<ProposalRecord> reported) {
+        links.addAll(reported);
     }
 
     private static void addReplica(int index, List<CellId> cells, Map<CellId, Integer> replicas) {
@@ -119,14 +126,7 @@ final class PrepareResponses {
     }
 
     private @Nullable ProposalRecord findLink(Predicate<ProposalRecord> isWanted) {
-        for (PeerReply.Promised promised : promises) {
-            for (ProposalRecord link : promised.links()) {
-                if (isWanted.test(link)) {
-                    return link;
-                }
-            }
-        }
-        return null;
+        return links.stream().filter(isWanted).findFirst().orElse(null);
     }
 
     /** Returns the recorded result of an operation that {@code current} includes, or null if no replica reported it. */
@@ -178,12 +178,10 @@ final class PrepareResponses {
     /** Returns the record of an operation in each reported proposal that contains it, by the proposal's version. */
     NavigableMap<Version, PeerReply.AppliedOperation> proposalsWith(Version operationId) {
         NavigableMap<Version, PeerReply.AppliedOperation> found = new TreeMap<>();
-        for (PeerReply.Promised promised : promises) {
-            for (ProposalRecord link : promised.links()) {
-                PeerReply.AppliedOperation applied = OperationIds.find(operationId, link);
-                if (applied != null) {
-                    found.put(link.version(), applied);
-                }
+        for (ProposalRecord link : links) {
+            PeerReply.AppliedOperation applied = OperationIds.find(operationId, link);
+            if (applied != null) {
+                found.put(link.version(), applied);
             }
         }
         return found;

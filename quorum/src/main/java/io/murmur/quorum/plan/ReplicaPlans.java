@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class ReplicaPlans {
     private final OutageTracker outages = new OutageTracker();
     private final Map<NodeId, LatencyWindow> latencies = new HashMap<>();
     private final Map<NodeId, Long> avoidedUntilNanos = new HashMap<>();
+    private final RecentRings recentRings = new RecentRings();
     private int rankings;
     private long lastRingChangeMillis;
     private volatile @Nullable Long lastIsolationNanos;
@@ -74,14 +76,32 @@ public final class ReplicaPlans {
         return plan(slot, cache.name(), cache.replicas());
     }
 
-    private ReplicaPlan plan(int slot, String cache, int defaultReplicas) {
+    /** Returns the reachable nodes that were recently replicas of a key, but are not in its plan. */
+    public Set<NodeId> formerReplicas(Key key, ReplicaPlan plan) {
+        Set<NodeId> former =
+                recentRings.replicasOf(key, plan.replicas(), environment.clock().monotonicNanos());
+        former.removeIf(node -> plan.indexOf(node) >= 0
+                || !(isAlive(node) || environment.liveness().isReachable(node)));
+        return former;
+    }
+
+    /** Returns the current ring, and discards the plans of an earlier one. */
+    private Ring refreshRing() {
         Ring ring = environment.ring().current();
         if (!ring.equals(cachedRing)) {
+            if (cachedRing != null) {
+                recentRings.add(cachedRing, environment.clock().monotonicNanos());
+            }
             cachedRing = ring;
             findSelf(ring);
             byOwners.clear();
             plans = new ReplicaPlan[ring.replicas() + 1][ring.nextReplicas() + 1][];
         }
+        return ring;
+    }
+
+    private ReplicaPlan plan(int slot, String cache, int defaultReplicas) {
+        Ring ring = refreshRing();
         Replication replication = ring.replication(cache, defaultReplicas);
         ReplicaPlan[] byPartition = plans[replication.current()][replication.next()];
         if (byPartition == null) {
@@ -328,8 +348,8 @@ public final class ReplicaPlans {
 
     /** Updates this node's region and zone from the new ring. */
     public void ringChanged() {
+        refreshRing();
         lastRingChangeMillis = environment.clock().wallMillis();
-        findSelf(environment.ring().current());
     }
 
     /** Returns when this shard adopted its current ring, in milliseconds since the Unix epoch. */

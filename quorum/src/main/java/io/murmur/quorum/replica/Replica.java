@@ -123,7 +123,10 @@ public final class Replica {
 
     /** Serves a request with a given arrival time, so that a batch reads the clock only once. */
     void handle(NodeId from, PeerRequest request, long arrivedNanos, Consumer<PeerReply> reply) {
-        if (heldKeys.mustWait(request)) {
+        if (request instanceof PeerRequest.Prepare query && query.isAncestryQuery()) {
+            List<PeerReply.ProposalRecord> links = acceptor.links(query.key(), query.since());
+            reply.accept(new PeerReply.Promised(query.id(), ring.current().epoch(), null, false, links));
+        } else if (heldKeys.mustWait(request)) {
             heldKeys.await(request.key(), () -> handle(from, request, reply));
         } else {
             locks.handle(from, request, arrivedNanos, reply);

@@ -254,9 +254,9 @@ final class PendingWrite implements PendingOperation {
     }
 
     @Override
-    public void receiveFromFallback(long replyId, NodeId fallbackNode, PeerReply reply) {
+    public void receiveFromNonReplica(long replyId, NodeId fallbackNode, PeerReply reply) {
         if (state != State.ENDED && replyId == round.id()) {
-            round.receiveFromFallback(fallbackNode, reply);
+            round.receiveFromNonReplica(fallbackNode, reply);
         }
     }
 
@@ -891,7 +891,7 @@ final class PendingWrite implements PendingOperation {
             rejection = QuorumFailures.mostRelevant(rejection, reply.failure());
         }
 
-        void receiveFromFallback(NodeId fallbackNode, PeerReply reply) {
+        void receiveFromNonReplica(NodeId fallbackNode, PeerReply reply) {
             int index = fallbackNodes == null ? -1 : fallbackNodes.indexOf(fallbackNode);
             if (index >= 0) {
                 if (reply instanceof PeerReply.Refused rejected) {

@@ -239,6 +239,13 @@ final class ExactlyOnceMutants {
                                     .map(done -> done.isLarge() ? done.withoutResult() : done)
                                     .toList()))));
 
+    /** The former replicas of a key report no links, so an attempt from before the key moved has an unknown outcome. */
+    static final Mutant OMIT_LINKS_OF_FORMER_REPLICAS = new Mutant(
+            "MajorityWriteTest#retryFindsItsResultAfterTheKeyHasMoved",
+            onPeerReply((request, reply) -> request instanceof PeerRequest.Prepare it && it.isAncestryQuery()
+                    ? new PeerReply.Promised(reply.id(), reply.epoch(), null, false, List.of())
+                    : reply));
+
     /** Operations that start within the same 16 ms get the same ID, even if they come from different clients. */
     static final Mutant COLLIDING_OPERATION_IDS = new Mutant(Scenario.ATOMIC, new Mutation() {
         @Override

@@ -18,8 +18,13 @@ import io.murmur.engine.EngineShard;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
+import io.murmur.model.Durability;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.model.ring.Member;
+import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.RingSteps;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -133,6 +138,33 @@ class MajorityWriteTest {
         increment(SECOND, id.asRetry()).outcome();
 
         assertValue(1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NONE", "OMIT_LINKS_OF_FORMER_REPLICAS"})
+    void retryFindsItsResultAfterTheKeyHasMoved(Mutant given) {
+        start(given, 6);
+        IdempotencyKey id = newId(0);
+        NodeId node = incrementAndReplaceAllReplicas(id);
+
+        CasOutcome<Integer> retry = increment(node, id.asRetry()).outcome();
+
+        assertThat(retry instanceof CasOutcome.Done<Integer> done ? done.result() : null)
+                .isEqualTo(given == Mutant.NONE ? 1 : null);
+        assertThat(cluster.get(node, A).result()).isEqualTo(1);
+    }
+
+    @Test
+    void silentFormerReplicasNeitherBlockTheKeyNorLetARetryApplyAgain() {
+        start(Mutant.NONE, 6);
+        IdempotencyKey id = newId(0);
+        NodeId node = incrementAndReplaceAllReplicas(id);
+        cluster.replicasOf(A).forEach(this::isolate);
+
+        Pending<Integer> retry = increment(node, id.asRetry());
+
+        assertThat(increment(node, null).result()).isEqualTo(2);
+        assertThat(retry.outcome()).isInstanceOf(CasOutcome.Failed.class);
     }
 
     @ParameterizedTest
@@ -310,6 +342,35 @@ class MajorityWriteTest {
         cluster.world.nodes().forEach(cluster.world::crash);
         cluster.world.startAll();
         cluster.world.run(Duration.ofSeconds(3));
+    }
+
+    /** Returns one of the new replicas, which receive the cell without its link, as in a bootstrap. */
+    private NodeId incrementAndReplaceAllReplicas(IdempotencyKey id) {
+        List<NodeId> former = cluster.replicasOf(A);
+        Hold proposal = cluster.hold(sent -> sent.request() instanceof PeerRequest.Accept);
+        Pending<Integer> first = increment(former.getFirst(), id);
+        Cell cell = ((PeerRequest.Accept) proposal.await().message()).cell();
+        proposal.release();
+        first.result();
+        Ring ring = cluster.ring;
+        try {
+            for (NodeId leaving : former) {
+                ring = RingSteps.start(ring, new RingChange.Leave(leaving));
+                for (NodeId pending : RingSteps.pendingNodes(ring)) {
+                    ring = RingSteps.synced(ring, pending);
+                }
+            }
+        } catch (RingSteps.Refused e) {
+            throw new AssertionError(e);
+        }
+        cluster.world.publish(ring);
+        for (Member member : ring.members()) {
+            EngineShard shard = cluster.engine(member.id()).shardOf(A);
+            Storage storage = cluster.engine(member.id()).store().shard(shard.index());
+            shard.loop().execute(() -> storage.write(A, cell, Durability.FSYNC, outcome -> {}));
+        }
+        cluster.world.run(Duration.ofSeconds(1));
+        return ring.members().getFirst().id();
     }
 
     private Hold isolate(NodeId node) {

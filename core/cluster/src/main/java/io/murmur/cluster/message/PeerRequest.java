@@ -113,6 +113,14 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         public static final int TYPE_PLAIN = 34;
         public static final int TYPE_WITH_PRIORITY = 29;
 
+        /**
+         * Returns whether this request only asks for the ancestry. No ballot is below {@link Version#ZERO}, so any node
+         * can promise it under any ring. The reply has no cell, and never counts towards a quorum.
+         */
+        public boolean isAncestryQuery() {
+            return ballot.equals(Version.ZERO);
+        }
+
         /** Creates a Prepare that queries no retried operations. */
         public Prepare(long id, long epoch, long deadlineNanos, Key key, Version ballot, @Nullable Version since) {
             this(id, epoch, deadlineNanos, key, ballot, since, List.of(), null);
