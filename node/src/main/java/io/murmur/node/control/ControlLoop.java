@@ -16,6 +16,8 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
+import io.murmur.model.ring.RingChange;
+import io.murmur.model.ring.Transition;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.config.Release;
 import io.murmur.node.config.Setting;
@@ -61,6 +63,9 @@ public final class ControlLoop implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
     private static final int LOAD_REPORT_INTERVAL_SECONDS = 5;
 
+    /** How long the shards stay connected to a node that has left, whose records can resolve an in-doubt write. */
+    private static final int DEPARTED_CONNECTION_SECONDS = 10;
+
     private final NodeConfiguration configuration;
     private final NodeId self;
     private final GenerationHistory generations;
@@ -77,6 +82,8 @@ public final class ControlLoop implements MembershipListener {
     /** The reason why each peer has not yet accepted this node's identity, by peer address. */
     private final Map<String, String> identityChallenges = new LinkedHashMap<>();
 
+    private final Set<String> departedAddresses = new LinkedHashSet<>();
+
     private @Nullable PeerLinks links;
     private @Nullable Server server;
     private @Nullable Ring lastRing;
@@ -89,7 +96,7 @@ public final class ControlLoop implements MembershipListener {
      * Creates the control loop without starting it.
      *
      * @param engine supplies the engine, which must exist before {@link #start} is called
-     * @param ringAddresses receives the addresses of the other nodes in each new ring
+     * @param ringAddresses receives the addresses of the other nodes in each new ring, and of nodes that have just left
      * @param onAdopted receives the stored ring and each later one
      */
     public ControlLoop(
@@ -366,8 +373,25 @@ public final class ControlLoop implements MembershipListener {
         } else if (server != null && before != null && before.version() != next.version()) {
             server.revalidatePeers();
         }
-        ringAddresses.accept(ringAddresses(next));
+        Transition ended = before == null ? null : before.transition();
+        if (ended != null && ended.change() instanceof RingChange.Leave) {
+            Set<String> departed = ringAddresses(before);
+            departed.removeAll(ringAddresses(next));
+            departedAddresses.addAll(departed);
+            Runnable disconnect = () -> {
+                departedAddresses.removeAll(departed);
+                connectShards();
+            };
+            loop.schedule(disconnect, DEPARTED_CONNECTION_SECONDS, TimeUnit.SECONDS);
+        }
+        connectShards();
         onAdopted.accept(next);
+    }
+
+    private void connectShards() {
+        Set<String> addresses = ringAddresses(lastRing);
+        addresses.addAll(departedAddresses);
+        ringAddresses.accept(addresses);
     }
 
     private void warnIfOnlySeed() {
