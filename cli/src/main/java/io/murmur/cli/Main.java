@@ -41,6 +41,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
         commandListHeading = "",
         footer = {
             "",
+            "After installing:",
+            "  train        Train the JVM once, so that nodes warm up faster.",
+            "",
             "Also available in a source checkout:",
             "  simulate     Simulate clusters under faults, one run per random seed.",
             "  bench        Benchmark three local nodes, optionally against Redis.",

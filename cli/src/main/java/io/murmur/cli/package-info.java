@@ -6,8 +6,8 @@
  *       ahead-of-time cache.
  *   <li>{@link io.murmur.cli.GetCommand}, {@link io.murmur.cli.PutCommand} and
  *       {@link io.murmur.cli.DeleteCommand} access a single key.
- *   <li>{@link io.murmur.cli.ConfigCommand} lists settings, and {@link io.murmur.cli.UserCommand} hashes
- *       credentials.
+ *   <li>{@link io.murmur.cli.ConfigCommand} lists settings, and {@link io.murmur.cli.InitCommand} creates
+ *       certificates and the first user.
  * </ul>
  */
 @NullMarked

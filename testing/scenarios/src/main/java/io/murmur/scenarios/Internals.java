@@ -4,6 +4,7 @@ import io.murmur.cluster.message.PeerCalls;
 import java.lang.reflect.Field;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fields and methods of production classes that mutants find by name. This is the last resort for a rule that no
@@ -63,7 +64,7 @@ final class Internals {
             }
         }
 
-        void set(Object owner, Object value) {
+        void set(Object owner, @Nullable Object value) {
             try {
                 field.set(owner, value);
             } catch (IllegalAccessException e) {
