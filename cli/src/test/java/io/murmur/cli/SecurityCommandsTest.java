@@ -53,7 +53,7 @@ class SecurityCommandsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("soak")
     void userCommandGeneratesWorkingCredentials() throws Exception {
         SecurityFiles files = new SecurityFiles(folder);
         files.ca().issue("a");

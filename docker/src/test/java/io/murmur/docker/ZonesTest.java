@@ -94,6 +94,7 @@ class ZonesTest {
 
     @Test
     @Order(2)
+    @Tag("soak")
     void isolatedZoneServesOnlyLevelOneWhileMajorityServesQuorum() {
         NodeContainer inMajority = cluster.node("a1");
         NodeContainer inMinority = cluster.node("c1");

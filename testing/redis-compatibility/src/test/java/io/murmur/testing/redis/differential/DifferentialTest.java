@@ -65,6 +65,7 @@ class DifferentialTest {
     /** Plain writes take another path if an event depends on the previous value. */
     @ParameterizedTest
     @ValueSource(strings = {"KAm", "KAnocS"})
+    @Tag("soak")
     void keyspaceEventsMatch(String events, @TempDir Path folder) throws IOException {
         compare(folder, SEED, Integer.getInteger("steps", 5000), events, "commands");
     }
