@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>New keys fill a fifth of the size limit per second, and each hot key is read five times per second.
  */
 @Tag("slow")
-@Tag("soak")
 class HotKeysTest {
     private static final String CACHE = "cache";
     private static final int MAX_ENTRIES = 250;
@@ -60,6 +59,7 @@ class HotKeysTest {
         "BURST, LFU, 5, 1",
         "CUT, LFU, 3, 1"
     })
+    @Tag("soak")
     void hotKeysSurviveEviction(Fault fault, CacheSizeLimit.Eviction eviction, int nodes, long seed) {
         Cluster cluster = new Cluster(seed, eviction, nodes, Mutant.NONE);
 
