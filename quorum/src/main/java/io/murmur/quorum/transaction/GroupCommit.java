@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each request of a group has a key on the same replicas, which store the decision record. No outcome therefore
  * depends on a node that the request would not need alone. Before the decision, a transaction splits its group if one
- * request delays the others.
+ * request delays the others. A request that joins later through a common key may depend on additional replicas.
  */
 final class GroupCommit {
 
