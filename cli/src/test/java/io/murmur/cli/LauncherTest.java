@@ -163,6 +163,7 @@ final class LauncherTest {
         String heap = "-XX:MaxHeapSize=" + (128 << 20) + " ";
 
         assertThat(murmur(print)).contains(heap);
+        assertThat(output(start("dev", print))).contains(heap);
         assertThat(murmur(print + "-Xms64m")).contains(heap);
         assertThat(murmur(print + "-Xms1g")).contains("-XX:MaxHeapSize=" + (1 << 30) + " ");
         assertThat(murmur(print + "-XX:MaxRAMPercentage=50")).doesNotContain(heap);
