@@ -3,6 +3,7 @@ package io.murmur.security;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.murmur.model.ring.ClusterUsers;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,10 @@ record UserChange(
         } else if (kind.equals("change")) {
             if (Users.SECRETS.stream().anyMatch(fields::has)) {
                 entry.remove(Users.SECRETS);
+            }
+            // The default channels depend on the rights, so new rights could otherwise allow all channels.
+            if (Objects.requireNonNull(cluster.named(name)).channels().equals(ChannelRules.NONE)) {
+                entry.putArray("channels");
             }
             entries.put(name, entry.setAll(fields));
         }

@@ -48,6 +48,17 @@ class UserChangeTest {
     }
 
     @Test
+    void newRightsAllowNoFurtherChannels() {
+        apply("add", entry("shop", "~shop:*"));
+        apply("change", entry("shop", "read"));
+        assertThat(Users.decode(users).all().getLast().channels()).isEqualTo(ChannelRules.NONE);
+        ObjectNode allChannels = named("shop");
+        allChannels.putArray("channels").add("&*");
+        apply("change", allChannels);
+        assertThat(Users.decode(users).all().getLast().channels()).isEqualTo(ChannelRules.ALL);
+    }
+
+    @Test
     void delayedChangeDoesNotRestoreRemovedUser() {
         apply("add", entry("zoë", "read"));
         assertThat(users.json()).isASCII();
