@@ -32,7 +32,7 @@ public record Diagnosis(String replication, List<Problem> problems) {
     /** The problems that a member can have, the most important first. The texts take the members' names. */
     private enum Check {
         ERRORS(
-                "More than 1 %% of the requests fail on %s",
+                "Requests fail on %s",
                 "If all nodes are up, find the reason in `murmur_request_failures_total` at `/metrics`."),
         DOWN(
                 "Not responding: %s",

@@ -17,7 +17,7 @@ class DiagnosisTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             10 | 500000 |    0 | 90 | 20 | 0 | complete    | ''
-            11 |      0 |    0 |  0 | 20 | 0 | complete    | More than 1 % of the requests fail on b
+            11 |      0 |    0 |  0 | 20 | 0 | complete    | Requests fail on b
              0 | 500001 |    0 |  0 | 20 | 0 | complete    | More than 1 % of the requests take over 500 ms on b
              0 |      0 | 8672 |  0 | 20 | 0 | catching up | Replicas lack writes, which wait as hints on b
              0 |      0 |    0 | 91 | 20 | 0 | complete    | The CPU is more than 90 % busy on b
