@@ -74,7 +74,8 @@ class DeltaParentsTest {
     @Test
     void deltaIsNotOvertakenWhileItsParentIsBeingWritten() {
         bench.storage.isSlow = true;
-        bench.receive(SECOND, whole(PARENT, cell(0, "")).unconditional());
+        bench.receive(
+                SECOND, whole(/* cell= */ PARENT, /* parent= */ cell(0, "")).unconditional());
         bench.receive(SECOND, delta(CHILD, PARENT).unconditional());
         bench.receive(
                 THIRD,
