@@ -5,6 +5,7 @@ import static io.murmur.benchmarks.common.RowOptions.alternate;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
 import io.murmur.benchmarks.common.Appending;
 import io.murmur.benchmarks.common.Build;
 import io.murmur.benchmarks.common.Results;
@@ -146,31 +147,38 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
         for (List<Row<RedisLoads>> rows :
                 List.of(selected(RedisLoads.SMALL_VALUES), selected(RedisLoads.LARGE_VALUES))) {
             warmUp(rows, builds);
-            for (Row<RedisLoads> row : rows) {
-                report.add(row.title(), compare(row, options().turns(), builds, peers));
-            }
+            compare(rows, options().turns(), builds, peers).forEach(report::add);
         }
         Map<String, Long> peaks = new LinkedHashMap<>();
         for (RedisLoads loads : Iterables.concat(builds, peers)) {
             peaks.put(loads.server().name(), loads.server().peakResidentBytes());
         }
         for (Row<RedisLoads> row : selected(RedisLoads.MANY_KEYS)) {
-            report.add(row.title(), compare(row, longTurns(), builds, peers));
+            compare(List.of(row), longTurns(), builds, peers).forEach(report::add);
         }
         if (options().rows().contains(MEMORY)) {
             report.addMemory(peaks);
         }
     }
 
-    /** Runs a load once without measuring it, which also creates its keys. Then returns the medians by server name. */
-    private Map<String, Sample> compare(
-            Row<RedisLoads> row, int buildTurns, List<RedisLoads> builds, List<RedisLoads> peers)
+    /**
+     * Returns the medians by row title and server name. Each turn covers all rows and servers, so that a change of the
+     * machine's speed affects them equally.
+     */
+    private Map<String, Map<String, Sample>> compare(
+            List<Row<RedisLoads>> rows, int turns, List<RedisLoads> builds, List<RedisLoads> peers)
             throws IOException, InterruptedException {
-        // A bulk load would add keys, and runs the same code as pipelined SETs.
-        measure(
-                row.equals(RedisLoads.BULK) ? RedisLoads.SET_PIPELINED : row,
-                Iterables.concat(peers, builds.reversed()));
-        return measure(row, Iterables.concat(alternate(builds, buildTurns), alternate(peers, longTurns())));
+        Map<String, ListMultimap<String, Sample>> samples = new LinkedHashMap<>();
+        for (int turn = 0; turn < turns; turn++) {
+            List<RedisLoads> order = turn % 2 == 0 ? builds : builds.reversed();
+            for (Row<RedisLoads> row : rows) {
+                // An unmeasured run creates the keys. A bulk load would add keys, and runs the code of pipelined SETs.
+                measure(row.equals(RedisLoads.BULK) ? RedisLoads.SET_PIPELINED : row, Iterables.concat(order, peers));
+                measure(row, Iterables.concat(order, peers))
+                        .forEach(samples.computeIfAbsent(row.title(), title -> LinkedListMultimap.create())::put);
+            }
+        }
+        return Maps.transformValues(samples, Sample::medians);
     }
 
     private int longTurns() {
