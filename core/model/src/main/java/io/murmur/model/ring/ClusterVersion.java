@@ -10,7 +10,7 @@ public final class ClusterVersion {
     /** The version of release 0.2.0. */
     public static final int V5 = 5;
 
-    /** The version of release 0.3.0. Its formats may change until that release is published. */
+    /** The version of release 0.3.0. */
     public static final int V6 = 6;
 
     /** The versions of the clusters in which this release can run. */
