@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
             "Measure the CPU time of Redis commands, compared with Valkey and with another build.",
             "Sends plain and atomic commands, pipelines, scripts, key scans and a bulk load to three nodes, and reads"
                     + " their peak memory. Also measures one Valkey that fsyncs each write and one that keeps"
-                    + " nothing on disk. Each figure is the median of several measurements. Cold starts, key scans,"
-                    + " bulk loads and Valkey are measured twice at most.",
+                    + " nothing on disk. Each figure is the median of several measurements. Cold starts, key scans"
+                    + " and bulk loads are measured twice at most.",
             "Needs valkey-server and valkey-benchmark (version 9), redis-cli and redis-benchmark on the path."
         },
         footer = {"", "Example: ./murmur bench cost --baseline ../murmur-before"})

@@ -44,6 +44,7 @@ class ReadmeTest {
                 "peers",
                 "contender",
                 "murmur-quorum",
+                "cassandra-batch-quorum",
                 "redis-cluster-always",
                 "redis-cluster-always-wait",
                 "hazelcast");
@@ -51,14 +52,15 @@ class ReadmeTest {
         String get = "GET, uniform, 64 in flight";
         String increment = "INCR, uniform, 64 in flight";
         return """
-                **Through Murmur's Java client**, beside Redis with Lettuce and Hazelcast with its own client: 200,000 keys, 100-byte
-                values and 64 requests in flight ([`./murmur bench peers`](benchmarks/results/peers.md)). Hazelcast runs with `-Xms2g`.
+                **Through Murmur's Java client**, beside Redis with Lettuce and the others with their own clients: 200,000 keys,
+                100-byte values and 64 requests in flight ([`./murmur bench peers`](benchmarks/results/peers.md)). Cassandra and
+                Hazelcast run with `-Xms2g`.
 
-                | | Murmur | Redis 8.8 Cluster | Redis 8.8 Cluster, `WAIT 1` | Hazelcast 5.7 |
-                |---|---|---|---|---|
-                | Servers; copies of a key | 3; 3 | 6; 2 | 6; 2 | 3; 3 |
-                | A write waits for | fsync on 2 replicas | fsync on the master | the same, and the replica | 3 copies in memory |
-                | A read contacts | 2 replicas | the master | the master | 1 member |
+                | | Murmur | Cassandra 5.0, QUORUM | Redis 8.8 Cluster | Redis 8.8 Cluster, `WAIT 1` | Hazelcast 5.7 |
+                |---|---|---|---|---|---|
+                | Servers; copies of a key | 3; 3 | 3; 3 | 6; 2 | 6; 2 | 3; 3 |
+                | A write waits for | fsync on 2 replicas | fsync on 2 replicas | fsync on the master | the same, and the replica | 3 copies in memory |
+                | A read contacts | 2 replicas | 2 replicas | the master | the master | 1 member |
                 """
                 + peers.rate("Writes/s", "operations/s", put)
                 + peers.rate("Reads/s", "operations/s", get)
