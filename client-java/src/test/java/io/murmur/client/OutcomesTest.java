@@ -8,7 +8,6 @@ import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.client.internal.connection.SimulatedClock;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
@@ -634,16 +633,6 @@ class OutcomesTest {
                 .extracting(put -> Objects.requireNonNull(put.origin()).clientId())
                 .hasSize(2)
                 .doesNotHaveDuplicates();
-    }
-
-    @Test
-    void sendsNoClientIdBeforeClusterVersion6() {
-        cluster.nodes().forEach(node -> node.setRing(cluster.ring(1, owner).withVersion(ClusterVersion.V5)));
-
-        FakeCluster.texts(clock.client()).put("k", "v");
-
-        assertThat(owner.received(ClientRequest.Put.class).get(0).sinceVersion())
-                .isEqualTo(ClusterVersion.V5);
     }
 
     // Client-side limits.

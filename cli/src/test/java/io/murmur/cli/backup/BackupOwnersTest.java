@@ -59,7 +59,7 @@ class BackupOwnersTest {
         Backup backup = new Backup(
                 "now",
                 "murmur",
-                ClusterVersion.V5,
+                ClusterVersion.CURRENT,
                 List.of(),
                 List.of(ApiJson.read(cache, CacheStatus.class)),
                 owners(),

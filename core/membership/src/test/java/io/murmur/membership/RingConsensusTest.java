@@ -238,7 +238,7 @@ class RingConsensusTest {
 
     @Test
     void namesDamagedFileAndItsRemedy() {
-        fixture.store.saved.put(RingFiles.DECIDED, new byte[] {5, ClusterVersion.V5});
+        fixture.store.saved.put(RingFiles.DECIDED, new byte[] {5, ClusterVersion.CURRENT});
         assertThatThrownBy(fixture::restart).hasMessageContainingAll("ring/decided", "damaged", "copy it from a node");
 
         fixture.store.saved.remove(RingFiles.DECIDED);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.murmur.cluster.message.Ballot;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.io.ByteArrayOutputStream;
@@ -18,8 +17,7 @@ class RingFilesTest {
     @Test
     void writesReleasedFormats() {
         NodeId node = new NodeId(1, 2);
-        Ring ring = new Ring(3, 1, 2, List.of(new Member(node, "n", "h", 7000, "r", "z", 4)), List.of(List.of(node)))
-                .withVersion(ClusterVersion.V5);
+        Ring ring = new Ring(3, 1, 2, List.of(new Member(node, "n", "h", 7000, "r", "z", 4)), List.of(List.of(node)));
         ByteArrayOutputStream files = new ByteArrayOutputStream();
         files.writeBytes(RingFiles.ring(ring));
         files.writeBytes(RingFiles.vote(Vote.none(3).accept(new Ballot(6, node), ring)));
@@ -27,9 +25,9 @@ class RingFilesTest {
         files.writeBytes(RingFiles.pledge(new VersionPledge(8, 9)));
 
         assertThat(Base64.getEncoder().encodeToString(files.toByteArray()))
-                .isEqualTo("BQUAAAAAAAAAAAAAAAAAAAAAAwECAQAAAAAAAAABAAAAAAAAAAIBbgFo2DYBcgF6BAEAAQAAAAAAAAAB"
-                        + "AAAAAAAAAAIGAAAAAAUDBgAAAAAAAAABAAAAAAAAAAIBBgAAAAAAAAABAAAAAAAAAAIFAAAAAAAAAAAA"
-                        + "AAAAAAAAAAMBAgEAAAAAAAAAAQAAAAAAAAACAW4BaNg2AXIBegQBAAEAAAAAAAAAAQAAAAAAAAACBgAA"
-                        + "AAAFBwUICQ==");
+                .isEqualTo("BQcAAAAAAAAAAAAAAAAAAAAAAwECAQAAAAAAAAABAAAAAAAAAAIBbgFo2DYBcgF6BAEAAQAAAAAAAAAB"
+                        + "AAAAAAAAAAIGAAAAAAAFAwYAAAAAAAAAAQAAAAAAAAACAQYAAAAAAAAAAQAAAAAAAAACBwAAAAAAAAAA"
+                        + "AAAAAAAAAAADAQIBAAAAAAAAAAEAAAAAAAAAAgFuAWjYNgFyAXoEAQABAAAAAAAAAAEAAAAAAAAAAgYA"
+                        + "AAAAAAUHBQgJ");
     }
 }

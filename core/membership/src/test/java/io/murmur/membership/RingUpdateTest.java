@@ -1,10 +1,8 @@
 package io.murmur.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -110,13 +108,5 @@ class RingUpdateTest {
         assertThat(synced.isApplied(relocated)).isFalse();
         assertThat(synced.isApplied(synced.applyTo(relocated))).isTrue();
         assertThat(synced.isApplied(again)).isTrue();
-    }
-
-    @Test
-    void changesUsersOnlyAfterUpgradeIsFinalized() {
-        Ring old = RingPlanner.first(1, 1, List.of(Nodes.member(0))).withVersion(ClusterVersion.V5);
-
-        assertThatThrownBy(() -> new RingUpdate.Users(users -> users).applyTo(old))
-                .hasMessageContaining("murmur upgrade finalize");
     }
 }

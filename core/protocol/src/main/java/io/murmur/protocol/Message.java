@@ -31,7 +31,7 @@ public interface Message {
      * message. Override it in each message that a later version adds or extends.
      */
     default int sinceVersion() {
-        return ClusterVersion.V5;
+        return ClusterVersion.RELEASED.oldest();
     }
 
     /** A message that expects a reply before a deadline. */

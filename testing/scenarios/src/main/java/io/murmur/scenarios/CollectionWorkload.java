@@ -306,9 +306,7 @@ final class CollectionWorkload extends AbstractWorkload {
                         startNanos,
                         world.nowNanos(),
                         previous == null ? result : new RegisterOperation.Done(previous.writer()));
-                histories
-                        .computeIfAbsent(key, ignored -> new ArrayList<>())
-                        .add(world.hadVersion5At(startNanos) ? operation.withLastWriteWins() : operation);
+                histories.computeIfAbsent(key, ignored -> new ArrayList<>()).add(operation);
             });
             callback.accept(seen);
         }

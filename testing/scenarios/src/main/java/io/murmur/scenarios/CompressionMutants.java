@@ -2,15 +2,10 @@ package io.murmur.scenarios;
 
 import static io.murmur.scenarios.Mutations.onStorage;
 
-import io.murmur.cluster.RingSource;
 import io.murmur.model.Cell;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.protocol.ClientRequest;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** Mutants of the compression of values. */
 final class CompressionMutants {
@@ -26,19 +21,6 @@ final class CompressionMutants {
                     super.write(key, altered, durability, callback);
                 }
             }));
-
-    /** A coordinator compresses values while other nodes may run a release that cannot read them. */
-    static final Mutant COMPRESS_BEFORE_FINALIZATION =
-            new Mutant("CompressionRulesTest#compressesNothingBeforeFinalization", new Mutation() {
-                @Override
-                RingSource mutateRings(RingSource rings, Supplier<@Nullable ClientRequest> currentRequest) {
-                    return new AlteredRings(
-                            rings,
-                            ring -> Internals.SHOULD_COMPRESS.isAtDepth(2)
-                                    ? ring.withVersion(ClusterVersion.V6)
-                                    : ring);
-                }
-            });
 
     private CompressionMutants() {}
 }

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.engine.Engine;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterUsers;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
-import io.murmur.model.ring.VersionRange;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NetworkConditions;
@@ -99,27 +97,6 @@ class ClusterUsersTest {
         cluster.awaitServing(A, NOBODY);
     }
 
-    @Test
-    void servesInitialUsersUntilUpgradeIsFinalized() {
-        VersionRange old = new VersionRange(ClusterVersion.V5, ClusterVersion.V5);
-        Cluster cluster = new Cluster(1, Mutant.NONE, "east", new InstalledBuilds.Build(old, message -> {}));
-        cluster.build = InstalledBuilds.Build.CURRENT;
-        for (NodeId node : FOUNDERS) {
-            cluster.world.crash(node);
-            cluster.start(node);
-            cluster.awaitServing(node, INITIAL);
-        }
-        cluster.world.run(Duration.ofSeconds(5));
-        cluster.on(
-                A,
-                engine -> engine.finalizeUpgrade(
-                        (ring, error) -> assertThat(error).isNull()));
-        cluster.world.run(Duration.ofSeconds(5));
-
-        assertThat(cluster.served(A)).containsOnly(INITIAL);
-        cluster.removeAll();
-    }
-
     /** Each change appends a unique word, so the final text shows every lost, repeated or reverted change. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
@@ -173,14 +150,8 @@ class ClusterUsersTest {
     private static final class Cluster {
         private final Map<NodeId, List<String>> served = new HashMap<>();
         private final World world;
-        private InstalledBuilds.Build build;
 
         Cluster(long seed, Mutant mutant, String regionOfC) {
-            this(seed, mutant, regionOfC, InstalledBuilds.Build.CURRENT);
-        }
-
-        Cluster(long seed, Mutant mutant, String regionOfC, InstalledBuilds.Build first) {
-            build = first;
             world = new World(
                     seed,
                     WorldSettings.DEFAULT,
@@ -190,7 +161,8 @@ class ClusterUsersTest {
                                 node.id(), name, name, 7000, node.id().equals(C) ? regionOfC : "east", "zone", 1);
                         SimulationProfile profile = SimulationProfile.LONG;
                         ChangeScenario.Plan plan = new ChangeScenario.Plan(self, List.of(A), 3, 4, 3, null);
-                        return MurmurProcess.upgrading(mutant, profile).start(node, plan, build);
+                        return MurmurProcess.upgrading(mutant, profile)
+                                .start(node, plan, InstalledBuilds.Build.CURRENT);
                     },
                     Transcript.NONE);
             List.of(A, B, C, JOINER).forEach(node -> world.addSpare(node, "n" + node.low()));

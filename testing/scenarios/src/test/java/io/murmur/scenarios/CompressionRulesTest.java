@@ -14,37 +14,19 @@ import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Tests when coordinators compress, and that replicas may hold one cell in different forms (decision 0083). */
+/** Tests that replicas may hold one cell in different forms (decision 0083). */
 class CompressionRulesTest {
     private static final TypedValue JSON = TypedValue.string(SampleValues.json(new Random(1), 10_000));
     private static final List<NodeId> NODES = List.of(FIRST, SECOND, THIRD);
-
-    @Test
-    void compressesNothingBeforeFinalization() {
-        assertThat(isCompressedIn(ClusterVersion.V6, Mutant.NONE)).isTrue();
-        assertThat(isCompressedIn(ClusterVersion.V5, Mutant.NONE)).isFalse();
-        assertThat(isCompressedIn(ClusterVersion.V5, CompressionMutants.COMPRESS_BEFORE_FINALIZATION))
-                .isTrue();
-    }
-
-    private static boolean isCompressedIn(int version, Mutant mutant) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
-        cluster.world.publish(ClusterVersion.nextRing(cluster.ring, version));
-        cluster.world.run(Duration.ofSeconds(3));
-        put(cluster);
-        return stored(cluster, SECOND).value().isCompressed();
-    }
 
     @Test
     void newTtlKeepsTheStoredBytes() {

@@ -37,7 +37,6 @@ class FinalizationTest {
     private Mutant mutant = Mutant.NONE;
     private final InstalledBuilds builds = new InstalledBuilds(
             world,
-            ClusterVersion.KNOWN,
             (node, plan, build) ->
                     MurmurProcess.upgrading(mutant, SimulationProfile.LONG).start(node, plan, build));
     private final Queue<String> results = new ArrayDeque<>();

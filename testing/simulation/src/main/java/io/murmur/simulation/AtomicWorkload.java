@@ -153,14 +153,9 @@ public final class AtomicWorkload implements Workload {
         boolean isClear = operation.action() instanceof RegisterAction.Clear;
         history.forEach((other, operations) -> {
             if (other.equals(key) || (isClear && other.cache().equals(key.cache()))) {
-                operations.add(isLastWriteWins(operation.invokedNanos()) ? operation.withLastWriteWins() : operation);
+                operations.add(isRegional ? operation.withLastWriteWins() : operation);
             }
         });
-    }
-
-    /** Returns whether plain reads and writes that start at the given time are not linearizable. */
-    private boolean isLastWriteWins(long nanos) {
-        return isRegional || context.world().hadVersion5At(nanos);
     }
 
     private RegisterAction action(AtomicMix.Values values, @Nullable String lastSeen, RandomGenerator random) {
@@ -169,7 +164,7 @@ public final class AtomicWorkload implements Workload {
                         && random.nextInt(OPERATIONS_PER_CLEAR) == 0
                 ? new RegisterAction.Clear()
                 : mix.action(values, lastSeen, random);
-        return action instanceof Read && isLastWriteWins(context.world().nowNanos()) ? new Read() : action;
+        return action instanceof Read && isRegional ? new Read() : action;
     }
 
     @Override

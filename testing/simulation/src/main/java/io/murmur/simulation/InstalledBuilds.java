@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which nodes run the previous build, and reports a violation if one of them meets anything newer. Both builds
- * are the current code. The previous one supports only the oldest cluster version.
+ * are the current code. Only the newer one supports {@link ClusterVersion#TEST_ONLY}.
  */
 public final class InstalledBuilds {
 
-    public static final VersionRange PREVIOUS =
-            new VersionRange(ClusterVersion.RELEASED.oldest(), ClusterVersion.RELEASED.oldest());
+    private static final VersionRange PREVIOUS =
+            new VersionRange(ClusterVersion.RELEASED.newest(), ClusterVersion.RELEASED.newest());
 
     /**
      * The build of one process.
@@ -38,15 +38,13 @@ public final class InstalledBuilds {
     }
 
     private final World world;
-    private final VersionRange upgradedVersions;
     private final Factory factory;
     private final Set<NodeId> upgraded = new HashSet<>();
     private final Set<NodeId> runningPrevious = new HashSet<>();
     private boolean wasFinalizationRequested;
 
-    /** Installs the previous build on all nodes. An upgraded node will support {@code upgradedVersions}. */
-    public InstalledBuilds(World world, VersionRange upgradedVersions, Factory factory) {
-        this.upgradedVersions = upgradedVersions;
+    /** Installs the previous build on all nodes. */
+    public InstalledBuilds(World world, Factory factory) {
         this.world = world;
         this.factory = factory;
     }
@@ -70,7 +68,7 @@ public final class InstalledBuilds {
         NodeId node = environment.id();
         runningPrevious.remove(node);
         if (upgraded.contains(node)) {
-            return factory.start(environment, plan, new Build(upgradedVersions, message -> {}));
+            return factory.start(environment, plan, new Build(ClusterVersion.KNOWN, message -> {}));
         }
         try {
             SimulatedProcess process =

@@ -1,6 +1,5 @@
 package io.murmur.simulation;
 
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -89,11 +88,6 @@ final class Machine {
         boolean isNew = ring != lastRing;
         lastRing = ring;
         return isNew;
-    }
-
-    /** Returns whether the machine is in service, and its last observed ring has cluster version 5. */
-    boolean hasVersion5() {
-        return isInService() && lastRing != null && lastRing.version() == ClusterVersion.V5;
     }
 
     long skewMillis() {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,6 @@ final class OrderCheck {
 
     private final Function<Operation, Quorum> quorums;
     private final Function<Operation, String> formatter;
-    private final LongPredicate hadVersion5;
     private final Duration purgeAfter;
     private final boolean areValuesEvicted;
 
@@ -43,19 +41,16 @@ final class OrderCheck {
      * Creates a version-order check for a cache with the given purge and eviction behaviour.
      *
      * @param quorums returns the quorum that an operation's level guarantees
-     * @param hadVersion5 see {@link World#hadVersion5At}
      * @param purgeAfter the minimum age at which tombstones and expired values are purged
      * @param areValuesEvicted whether the cache evicts values
      * @param formatter formats an operation for violation reports
      */
     OrderCheck(
             Function<Operation, Quorum> quorums,
-            LongPredicate hadVersion5,
             Duration purgeAfter,
             boolean areValuesEvicted,
             Function<Operation, String> formatter) {
         this.quorums = quorums;
-        this.hadVersion5 = hadVersion5;
         this.purgeAfter = purgeAfter;
         this.areValuesEvicted = areValuesEvicted;
         this.formatter = formatter;
@@ -82,9 +77,8 @@ final class OrderCheck {
     }
 
     /** Returns whether an operation relies only on versions. At majority levels, operations are linearizable. */
-    private boolean isLastWriteWins(QuorumOperation write) {
-        return !write.operation.hasMajorityLevel(write.quorum.owners().size())
-                || hadVersion5.test(write.operation.invokedNanos());
+    private static boolean isLastWriteWins(QuorumOperation write) {
+        return !write.operation.hasMajorityLevel(write.quorum.owners().size());
     }
 
     private void checkVersions(

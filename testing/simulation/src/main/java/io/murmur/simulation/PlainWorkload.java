@@ -187,9 +187,7 @@ public final class PlainWorkload implements Workload {
         List<Violation> violations = new ArrayList<>();
         // Consumers finish first, because they add reads to the history.
         consumers.forEach(consumer -> violations.addAll(consumer.finishAndCheck()));
-        violations.addAll(
-                new OrderCheck(context.quorums(), context.world()::hadVersion5At, purgeAfter, areEvicted, formatter)
-                        .check(history));
+        violations.addAll(new OrderCheck(context.quorums(), purgeAfter, areEvicted, formatter).check(history));
         violations.addAll(new ValueCheck(
                         ClusterScenario.MAX_CLOCK_DRIFT,
                         Duration.ofNanos(1_000 * FaultSchedule.MAX_STRAGGLER_MICROS),
@@ -228,13 +226,12 @@ public final class PlainWorkload implements Workload {
                         ? new RegisterOperation.NotDone(failed.reason())
                         : new RegisterOperation.Unknown(failed.reason());
         };
-        RegisterOperation converted = new RegisterOperation(
+        return new RegisterOperation(
                 operation.client() + " at " + operation.level(),
                 action,
                 operation.invokedNanos(),
                 operation.completedNanos(),
                 result);
-        return context.world().hadVersion5At(operation.invokedNanos()) ? converted.withLastWriteWins() : converted;
     }
 
     @Override

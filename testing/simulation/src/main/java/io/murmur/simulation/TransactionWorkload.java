@@ -293,9 +293,8 @@ public final class TransactionWorkload extends AbstractWorkload {
             isEnded = true;
             world.log("lists", name + ": " + outcome + " " + operations);
             world.count((request.shape() + " " + outcome).replace('_', ' ').toLowerCase(Locale.ROOT));
-            boolean isRepeatable = isClear || (request.shape() == Shape.PLAIN_WRITE && world.hadVersion5At(startNanos));
-            history.add(new ListTransaction(
-                    name, null, false, operations, isRepeatable, startNanos, world.nowNanos(), outcome));
+            history.add(
+                    new ListTransaction(name, null, false, operations, isClear, startNanos, world.nowNanos(), outcome));
             callback.accept(outcome == Outcome.COMMITTED);
         }
     }

@@ -3,7 +3,6 @@ package io.murmur.simulation;
 import static io.murmur.simulation.Choices.pick;
 
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +38,7 @@ public final class UpgradeScenario {
                 (environment, plan) ->
                         Objects.requireNonNull(scenario.installed).start(environment, plan),
                 context -> {
-                    scenario.installed = new InstalledBuilds(context.world(), ClusterVersion.RELEASED, factory);
+                    scenario.installed = new InstalledBuilds(context.world(), factory);
                     return new Operator(context.world(), scenario.installed, loadFactory.create(context));
                 },
                 transcript,

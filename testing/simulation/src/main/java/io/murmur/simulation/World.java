@@ -53,9 +53,6 @@ public final class World {
     private final TreeMap<Long, Ring> rings = new TreeMap<>();
     private @Nullable Ring ring;
 
-    /** The time at which all nodes were first seen with a cluster version above 5. */
-    private long upgradedNanos = Long.MAX_VALUE;
-
     public World(long seed, WorldSettings settings, ProcessFactory factory, Transcript transcript) {
         this.settings = settings;
         this.factory = factory;
@@ -120,20 +117,7 @@ public final class World {
                 }
             }
         }
-        if (newest != null
-                && upgradedNanos == Long.MAX_VALUE
-                && machines.values().stream().noneMatch(Machine::hasVersion5)) {
-            upgradedNanos = nowNanos();
-        }
         return newest;
-    }
-
-    /**
-     * Returns whether a node may have used cluster version 5 at the given time. In that version, writes at majority
-     * levels are last-write-wins. A published ring has the newest version.
-     */
-    public boolean hadVersion5At(long nanos) {
-        return ring == null && nanos < upgradedNanos;
     }
 
     /** Returns the newest ring observed in any process so far, including dead processes, or null if there is none. */

@@ -59,8 +59,8 @@ final class HistoryBuilder {
     }
 
     List<String> orderViolations() {
-        OrderCheck check = new OrderCheck(
-                operation -> Quorum.of(operation, ring, 3), nanos -> false, PURGE_AFTER, false, Operation::toString);
+        OrderCheck check =
+                new OrderCheck(operation -> Quorum.of(operation, ring, 3), PURGE_AFTER, false, Operation::toString);
         return check.check(history).stream().map(Violation::invariant).toList();
     }
 

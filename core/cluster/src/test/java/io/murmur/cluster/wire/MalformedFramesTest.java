@@ -85,7 +85,7 @@ class MalformedFramesTest {
         body.writeByte(22); // ring reply
         body.writeLong(1);
         body.writeVarint(1);
-        body.writeVarint(ClusterVersion.V5);
+        body.writeVarint(ClusterVersion.CURRENT);
         body.writeLong(1); // the cluster
         body.writeLong(2);
         body.writeVarint(1);
@@ -103,6 +103,7 @@ class MalformedFramesTest {
         body.writeVarint(0); // no caches
         body.writeVarint(0); // no fixed settings
         body.writeVarint(0); // no fenced nodes
+        body.writeVarint(0); // no users
         body.writeVarint(0); // the time
         body.writeVarint(0); // lead over real time
         byte[] frame = Frames.framed(body.toByteArray());

@@ -315,7 +315,7 @@ final class Messages {
         List<List<NodeId>> owners =
                 IntStream.range(0, partitions).mapToObj(planned::owners).toList();
         Map<String, CacheSettings> caches = new TreeMap<>();
-        list(upTo(3), () -> next(CacheSettings.class)).forEach(cache -> caches.put(cache.name(), cache.toLegacy()));
+        list(upTo(3), () -> next(CacheSettings.class)).forEach(cache -> caches.put(cache.name(), cache));
         Ring stable = new Ring(number(), partitions, replicas, members, owners);
         return inTransition(stable, nextExcept(RingChange.class, RingChange.TestOnly.class))
                 .withFenced(list(upTo(2), () -> next(Member.class)))

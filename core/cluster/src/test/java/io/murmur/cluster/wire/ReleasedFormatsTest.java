@@ -1,7 +1,6 @@
 package io.murmur.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -32,20 +31,29 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Verifies that the messages of each cluster version keep their encoding. A line of {@code messages-N.txt} holds a
- * message's type, its frame, and one hash byte for each of its values. {@code -Dformats.update=true} rewrites the file
- * of the newest version, which is allowed only until that version is released.
+ * Verifies that the messages of each published cluster version keep their encoding. A line of {@code messages-N.txt}
+ * holds a message's type, its frame, and one hash byte for each of its values. The newest version has no such file
+ * until it is published, and is compared with its own samples. {@code -Dformats.update=true} writes its file.
  */
 class ReleasedFormatsTest {
 
-    private static final boolean IS_UPDATING = Boolean.getBoolean("formats.update");
     private static final Base64.Encoder ENCODER = Base64.getEncoder();
     private static final Base64.Decoder DECODER = Base64.getDecoder();
     private static final MessageCodec CODEC = new PeerMessageCodec(new SettableClock(Messages.NOW_NANOS, 0));
+
+    @BeforeAll
+    static void recordIfRequested() throws IOException {
+        if (Boolean.getBoolean("formats.update")) {
+            int newest = ClusterVersion.RELEASED.newest();
+            Files.createDirectories(file(newest).getParent());
+            Files.write(file(newest), record(samples(200), newest));
+        }
+    }
 
     static IntStream versions() {
         return IntStream.rangeClosed(ClusterVersion.RELEASED.oldest(), ClusterVersion.RELEASED.newest());
@@ -54,8 +62,7 @@ class ReleasedFormatsTest {
     @ParameterizedTest
     @MethodSource("versions")
     void readsAndWritesRecordedFrames(int version) throws IOException {
-        assumeFalse(IS_UPDATING && version == ClusterVersion.RELEASED.newest(), "the file is being rewritten");
-        for (String line : Files.readAllLines(file(version))) {
+        for (String line : recorded(version)) {
             String[] fields = line.split(" ", -1);
             byte[] frame = DECODER.decode(fields[1]);
 
@@ -74,12 +81,9 @@ class ReleasedFormatsTest {
     void messagesDeclareTheVersionOfTheirTypesAndConstants() throws IOException {
         List<Message> samples = samples(30);
         int newest = ClusterVersion.RELEASED.newest();
-        if (IS_UPDATING) {
-            record(samples(200), newest);
-        }
         Set<String> released = new HashSet<>();
         for (int version = ClusterVersion.RELEASED.oldest(); version <= newest; version++) {
-            for (String line : Files.readAllLines(file(version))) {
+            for (String line : recorded(version)) {
                 released.addAll(new Contents(CODEC.read(DECODER.decode(line.split(" ", -1)[1]))).names);
             }
             for (Message message : samples) {
@@ -103,8 +107,13 @@ class ReleasedFormatsTest {
         return samples;
     }
 
-    /** Writes the smallest messages of a version that together cover all variants of each field. */
-    private static void record(List<Message> samples, int version) throws IOException {
+    private static Collection<String> recorded(int version) throws IOException {
+        boolean isPublished = version < ClusterVersion.RELEASED.newest() || Files.exists(file(version));
+        return isPublished ? Files.readAllLines(file(version)) : record(samples(30), version);
+    }
+
+    /** Returns the lines for the smallest messages of a version that together cover all variants of each field. */
+    private static Set<String> record(List<Message> samples, int version) {
         Set<String> covered = new HashSet<>();
         Set<String> lines = new TreeSet<>();
         samples.sort(Comparator.comparingInt(message -> frame(message).length));
@@ -115,8 +124,7 @@ class ReleasedFormatsTest {
                         + ENCODER.encodeToString(contents.hashes.toByteArray()));
             }
         }
-        Files.createDirectories(file(version).getParent());
-        Files.write(file(version), lines);
+        return lines;
     }
 
     private static Path file(int version) {

@@ -7,6 +7,9 @@ package io.murmur.model.ring;
  */
 public final class ClusterVersion {
 
+    /** The newest version of this release. Its formats may change until a release with this version is published. */
+    public static final int CURRENT = 7;
+
     /** The version of release 0.2.0. */
     public static final int V5 = 5;
 
@@ -14,7 +17,7 @@ public final class ClusterVersion {
     public static final int V6 = 6;
 
     /** The versions of the clusters in which this release can run. */
-    public static final VersionRange RELEASED = new VersionRange(V5, V6);
+    public static final VersionRange RELEASED = new VersionRange(CURRENT, CURRENT);
 
     /**
      * The version after the newest one of this release. It exists so that tests can upgrade a cluster of this release.
@@ -34,7 +37,7 @@ public final class ClusterVersion {
      * The client protocol versions of this build. Each connection negotiates one, regardless of the cluster's version.
      * Protocol version n includes the requests and the ring format of cluster version n.
      */
-    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(V5, V6);
+    public static final VersionRange CLIENT_PROTOCOLS = new VersionRange(CURRENT, CURRENT);
 
     private ClusterVersion() {}
 

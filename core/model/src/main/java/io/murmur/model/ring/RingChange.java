@@ -15,7 +15,7 @@ public sealed interface RingChange {
 
     /** Returns the oldest supported {@link ClusterVersion} that has this kind of change. */
     default int sinceVersion() {
-        return ClusterVersion.V5;
+        return ClusterVersion.RELEASED.oldest();
     }
 
     /** Adds a new member (bootstrap). */
