@@ -31,22 +31,23 @@ final class BullMq implements AutoCloseable {
     record Counts(long waiting, long active, long completed, long failed) {}
 
     /** Fills a new queue, and then measures how fast one worker at each port completes all its jobs. */
-    Sample drain(Server server, List<Integer> ports, String queue, int backlog) throws IOException {
+    Sample drain(Server server, List<Integer> ports, String queue, int backlog)
+            throws IOException, InterruptedException {
         call("open", Map.of("name", queue, "port", server.port(), "backlog", backlog, "workerPorts", ports));
-        double before = server.cpuMicros();
+        Meter meter = new Meter(server);
         Turn turn = JSON.readValue(call("drain", Map.of("backlog", backlog)), Turn.class);
-        Sample sample = sample(turn, server.cpuMicros() - before);
+        Sample sample = sample(turn, meter);
         Counts counts = closeQueue();
         Verify.verify(counts.equals(new Counts(0, 0, backlog, 0)), "draining %s jobs left %s", backlog, counts);
         return sample;
     }
 
     /** Measures how fast one producer adds jobs to a new queue, one after another. */
-    Sample add(Server server, String queue, Duration time) throws IOException {
+    Sample add(Server server, String queue, Duration time) throws IOException, InterruptedException {
         call("open", Map.of("name", queue, "port", server.port(), "backlog", 0, "workerPorts", List.of()));
-        double before = server.cpuMicros();
+        Meter meter = new Meter(server);
         Turn turn = JSON.readValue(call("add", Map.of("nanos", time.toNanos())), Turn.class);
-        Sample sample = sample(turn, server.cpuMicros() - before);
+        Sample sample = sample(turn, meter);
         long waiting = closeQueue().waiting();
         Verify.verify(
                 waiting >= turn.jobs() && waiting <= turn.jobs() + turn.errors().size(),
@@ -57,8 +58,9 @@ final class BullMq implements AutoCloseable {
         return sample;
     }
 
-    private static Sample sample(Turn turn, double cpuMicros) {
-        return Sample.of(turn.jobs(), turn.nanos(), turn.latencyNanos(), cpuMicros)
+    private static Sample sample(Turn turn, Meter meter) throws IOException, InterruptedException {
+        Sample sample = meter.stop(turn.jobs(), turn.latencyNanos());
+        return sample.withTiming(turn.jobs() * 1e9 / turn.nanos(), sample.p99Millis())
                 .withErrors(turn.errors());
     }
 

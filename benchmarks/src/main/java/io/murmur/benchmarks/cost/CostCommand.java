@@ -21,15 +21,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Measures the CPU time per Redis command of Murmur, of Valkey, and optionally of another build of Murmur. */
+/** Measures the CPU time and allocation per Redis command of Murmur, of Valkey, and optionally of another build of Murmur. */
 @Command(
         name = "cost",
         sortOptions = false,
         description = {
-            "Measure the CPU time of Redis commands, compared with Valkey and with another build.",
+            "Measure the CPU time and allocation of Redis commands, compared with Valkey and with another build.",
             "Sends plain and atomic commands, pipelines, scripts, key scans and a bulk load to three nodes, and reads"
                     + " their peak memory. Also measures one Valkey that fsyncs each write and one that keeps"
-                    + " nothing on disk. Each figure is the median of several measurements. Cold starts, key scans"
+                    + " nothing on disk. Allocation is the mean of several measurements, and each other figure"
+                    + " is their median. Cold starts, key scans"
                     + " and bulk loads are measured twice at most.",
             "Needs valkey-server and valkey-benchmark (version 9), redis-cli and redis-benchmark on the path."
         },
@@ -85,7 +86,8 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
                 keys > 0 && valueBytes > 0 && clients > 0 && bulk > 0,
                 "--keys, --value-bytes, --clients and --bulk must be at least 1");
         options().check();
-        return newPage("CPU time per command", versionOf(peer.program()));
+        String title = "CPU time per command";
+        return peer.isOmitted() ? newPage(title) : newPage(title, versionOf(peer.program()));
     }
 
     @Override
@@ -119,7 +121,7 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
     }
 
     private RedisLoads loads(Server server) {
-        return new RedisLoads(generator(server), keys, valueBytes, bulk);
+        return new RedisLoads(generator(server), null, keys, valueBytes, bulk);
     }
 
     private LoadGenerator generator(Server server) {
@@ -139,11 +141,17 @@ public final class CostCommand extends RowBenchmark<RedisLoads> {
     private void measureWarmServers(CostReport report) throws IOException, InterruptedException {
         List<RedisLoads> builds = new ArrayList<>();
         for (Build build : builds()) {
-            builds.add(loads(Server.of(build.name(), start(build))));
+            LocalCluster nodes = start(build);
+            JavaClient client = new JavaClient(build, nodes.address(0), clients, keys, valueBytes);
+            closeAtEnd(client);
+            Server server = Server.of(build.name(), nodes).withAllocation();
+            builds.add(new RedisLoads(generator(server), client, keys, valueBytes, bulk));
         }
-        List<RedisLoads> peers = List.of(
-                loads(startPeer(CostReport.SYNCED_PEER, peer.program(), Appending.ALWAYS)),
-                loads(startPeer("peer, in memory", peer.program(), Appending.NO)));
+        List<RedisLoads> peers = peer.isOmitted()
+                ? List.of()
+                : List.of(
+                        loads(startPeer(CostReport.SYNCED_PEER, peer.program(), Appending.ALWAYS)),
+                        loads(startPeer("peer, in memory", peer.program(), Appending.NO)));
         for (List<Row<RedisLoads>> rows :
                 List.of(selected(RedisLoads.SMALL_VALUES), selected(RedisLoads.LARGE_VALUES))) {
             warmUp(rows, builds);

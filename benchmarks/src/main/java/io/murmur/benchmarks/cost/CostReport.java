@@ -20,7 +20,8 @@ final class CostReport {
     }
 
     void startTable() {
-        page.header("load", "server", "commands/s", "p99, ms", "total server CPU, µs/command");
+        page.header(
+                "load", "server", "commands/s", "p99, ms", "total server CPU, µs/command", "allocated, bytes/command");
     }
 
     /** Adds a line for each server. */
@@ -52,7 +53,7 @@ final class CostReport {
         });
     }
 
-    /** Formats a server's line: the load, the server, and its throughput, p99 and CPU time. */
+    /** Formats a server's line: the load, the server, and its throughput, p99, CPU time and allocation. */
     static List<String> cells(String load, String server, Map<String, Sample> servers) {
         Sample sample = Objects.requireNonNull(servers.get(server));
         return List.of(
@@ -60,7 +61,8 @@ final class CostReport {
                 server,
                 cell(sample.callsPerSecond() < 100 ? "%.2f" : "%,.0f", server, servers, Sample::callsPerSecond),
                 sample.p99Millis() > 0 ? cell("%,.1f", server, servers, Sample::p99Millis) : "",
-                cell("%,.1f", server, servers, Sample::cpuMicros));
+                cell("%,.1f", server, servers, Sample::cpuMicros),
+                sample.allocatedBytes() > 0 ? cell("%,.0f", server, servers, Sample::allocatedBytes) : "");
     }
 
     /** Formats one figure of a server, followed by its ratio to the baseline for the current build. */
@@ -78,6 +80,9 @@ final class CostReport {
         fields.put("callsPerSecond", sample.callsPerSecond());
         fields.put("p99Millis", sample.p99Millis());
         fields.put("cpuMicros", sample.cpuMicros());
+        if (sample.allocatedBytes() > 0) {
+            fields.put("allocatedBytes", sample.allocatedBytes());
+        }
         return fields;
     }
 

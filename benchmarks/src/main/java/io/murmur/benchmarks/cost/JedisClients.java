@@ -25,7 +25,7 @@ record JedisClients(Server server, int connections, List<Integer> ports) {
      */
     Sample repeat(Duration time, ToIntFunction<Jedis> operation) throws IOException, InterruptedException {
         LongAdder calls = new LongAdder();
-        double before = server.cpuMicros();
+        Meter meter = new Meter(server);
         long start = System.nanoTime();
         List<Callable<List<Long>>> workers = new ArrayList<>();
         for (int connection = 0; connection < connections; connection++) {
@@ -40,7 +40,7 @@ record JedisClients(Server server, int connections, List<Integer> ports) {
         } catch (ExecutionException e) {
             throw new IOException("a command failed on " + server.name() + ": " + e.getCause(), e);
         }
-        return Sample.of(calls.sum(), System.nanoTime() - start, latencies, server.cpuMicros() - before);
+        return meter.stop(calls.sum(), latencies);
     }
 
     /** Returns the operation's latencies in nanoseconds. */

@@ -1,35 +1,23 @@
 package io.murmur.benchmarks.cost;
 
-import com.google.common.base.Verify;
-import com.google.common.collect.Maps;
-import io.murmur.benchmarks.common.ClusterOptions;
-import io.murmur.client.AsyncCache;
-import io.murmur.client.Codec;
-import io.murmur.client.MurmurClient;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import redis.clients.jedis.Jedis;
 
-/** Sends commands to a server and measures its CPU time. Every method throws after an error reply. */
+/** Sends commands to a server and measures its CPU time and allocation. Every method throws after an error reply. */
 final class LoadGenerator {
     /** Minimum number of round trips per run. The first run uses it to estimate the throughput. */
     private static final long MIN_ROUND_TRIPS = 2_000;
-
-    private static final int MAX_ENTRIES_IN_FLIGHT = 1_000;
 
     private final Server server;
     private final int clients;
@@ -78,15 +66,15 @@ final class LoadGenerator {
                 .forEach((option, number) -> line.addAll(List.of(option, String.valueOf(number))));
         line.add("--csv");
         line.addAll(List.of(command));
-        double before = server.cpuMicros();
+        Meter meter = new Meter(server);
         String output = run(new ProcessBuilder(line));
-        double cpuMicros = (server.cpuMicros() - before) / count;
+        Sample sample = meter.stop(count, List.of());
         // The columns are test, rps, avg, min, p50, p95, p99 and max, with latencies in milliseconds.
         String[] columns = output.strip().lines().toList().getLast().split("\",\"", -1);
         if (columns.length != 8) {
             throw new IOException("expected 8 columns from " + tool.getFirst() + ", but got: " + output.strip());
         }
-        return new Sample(Double.parseDouble(columns[1]), Double.parseDouble(columns[6]), cpuMicros);
+        return sample.withTiming(Double.parseDouble(columns[1]), Double.parseDouble(columns[6]));
     }
 
     /** Repeats {@link #random} for about the time of a measurement. Uses the longest run's p99. */
@@ -95,6 +83,7 @@ final class LoadGenerator {
         double wanted = time.toNanos() / 1e9;
         double seconds = 0;
         double micros = 0;
+        double bytes = 0;
         long calls = 0;
         long maxCount = 0;
         double p99Millis = 0;
@@ -107,13 +96,14 @@ final class LoadGenerator {
             rates.put(load, run.callsPerSecond());
             seconds += count / run.callsPerSecond();
             micros += count * run.cpuMicros();
+            bytes += count * run.allocatedBytes();
             calls += count;
             if (count > maxCount) {
                 maxCount = count;
                 p99Millis = run.p99Millis();
             }
         }
-        return new Sample(calls / seconds, p99Millis, micros / calls);
+        return new Sample(calls / seconds, p99Millis, micros / calls, bytes / calls);
     }
 
     /** Repeats an operation for the time of a measurement, on connections that are spread over the ports. */
@@ -133,37 +123,14 @@ final class LoadGenerator {
         });
     }
 
-    /** Writes random keys through Murmur's Java client for the time of a measurement. The figures are per entry. */
-    Sample put(int entriesPerRequest, IntFunction<String> keyOf, String value) throws IOException {
-        try (MurmurClient client = ClusterOptions.connect(server.seeds())) {
-            AsyncCache<String, String> cache =
-                    client.cache("default", Codec.string(), Codec.string()).async();
-            int maxRequests = Math.min(clients, MAX_ENTRIES_IN_FLIGHT / entriesPerRequest);
-            Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
-            long entries = 0;
-            double before = server.cpuMicros();
-            long start = System.nanoTime();
-            while (System.nanoTime() - start < time.toNanos()) {
-                Map<String, String> batch = Maps.toMap(
-                        ThreadLocalRandom.current()
-                                .ints(entriesPerRequest, 0, keys)
-                                .mapToObj(keyOf)
-                                .iterator(),
-                        key -> value);
-                inFlight.add(
-                        entriesPerRequest == 1
-                                ? cache.put(batch.keySet().iterator().next(), value)
-                                : cache.putAll(batch)
-                                        .thenAccept(result ->
-                                                Verify.verify(result.failed().isEmpty(), "putAll failed: %s", result)));
-                entries += batch.size();
-                if (inFlight.size() == maxRequests) {
-                    inFlight.remove().join();
-                }
-            }
-            inFlight.forEach(CompletableFuture::join);
-            return Sample.of(entries, System.nanoTime() - start, List.of(), server.cpuMicros() - before);
-        }
+    /** Sets random keys to random values for the time of a measurement. */
+    Sample setRandom(int pipelined, int valueBytes) throws IOException, InterruptedException {
+        return new RandomSets(clients, pipelined, keys, valueBytes).measure(server, time);
+    }
+
+    /** Repeats a request of the Java client for the time of a measurement. The figures are per key. */
+    Sample repeat(JavaClient client, JavaClient.Request request) throws IOException, InterruptedException {
+        return client.measure(server, request, time);
     }
 
     /** Loads a script into the first node, and returns its SHA-1 digest. */
@@ -185,11 +152,10 @@ final class LoadGenerator {
                     }
                 }
             }
-            double before = server.cpuMicros();
-            long start = System.nanoTime();
+            Meter meter = new Meter(server);
             run(new ProcessBuilder("redis-cli", "-p", String.valueOf(server.port()), "--pipe")
                     .redirectInput(commands.toFile()));
-            return new Sample(count * 1e9 / (System.nanoTime() - start), 0, (server.cpuMicros() - before) / count);
+            return meter.stop(count, List.of());
         } finally {
             Files.delete(commands);
         }

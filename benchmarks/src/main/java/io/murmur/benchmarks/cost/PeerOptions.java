@@ -2,7 +2,7 @@ package io.murmur.benchmarks.cost;
 
 import picocli.CommandLine.Option;
 
-/** The command-line option for the Redis-compatible server to compare with. */
+/** The command-line options for the Redis-compatible server to compare with. */
 final class PeerOptions {
 
     @Option(
@@ -10,6 +10,13 @@ final class PeerOptions {
             paramLabel = "PROGRAM",
             description = "the server to compare with, such as redis-server (default: ${DEFAULT-VALUE})")
     private String program = "valkey-server";
+
+    @Option(names = "--no-peer", description = "do not measure the --server")
+    private boolean isOmitted;
+
+    boolean isOmitted() {
+        return isOmitted;
+    }
 
     String program() {
         return program;

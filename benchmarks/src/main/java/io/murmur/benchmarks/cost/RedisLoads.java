@@ -2,11 +2,15 @@ package io.murmur.benchmarks.cost;
 
 import com.google.common.base.Strings;
 import com.google.common.base.Verify;
+import io.murmur.benchmarks.cost.JavaClient.Request;
 import io.murmur.fixtures.SampleValues;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
@@ -20,7 +24,7 @@ final class RedisLoads implements RowBenchmark.Loads {
     /** {@code redis-benchmark} replaces each occurrence with a different random number of the same length. */
     static final String RANDOM = "__rand_int__";
 
-    private static final String STRING = "key:";
+    static final String STRING = "key:";
     private static final String HASH = "hash:";
     private static final String TEMPORARY = "tmp:";
     private static final String ABSENT = "absent:";
@@ -33,22 +37,19 @@ final class RedisLoads implements RowBenchmark.Loads {
     private static final int MAX_DELETIONS = 15_000;
     private static final int PIPELINED = 16;
     private static final int MGET_KEYS = 20;
-    private static final int PUT_ALL_ENTRIES = 100;
     private static final int CONTENDING_CLIENTS = 16;
 
     /** The count is fixed, because the cost falls steeply during JIT warm-up. */
     static final Row<RedisLoads> COLD = Row.of(
             "cold",
             "first 40,000 SETs",
-            loads -> loads.generator.random(COLD_SETS, 1, "SET", STRING + RANDOM, loads.value));
+            loads -> loads.generator.random(COLD_SETS, 1, "SET", STRING + RANDOM, loads.randomValue()));
 
     static final Row<RedisLoads> SET_PIPELINED = Row.of(
-            "set-pipelined",
-            "SET, 16 in a pipeline",
-            loads -> loads.strings().timed(PIPELINED, "SET", STRING + RANDOM, loads.value));
+            "set-pipelined", "SET, 16 in a pipeline", loads -> loads.strings().setRandom(PIPELINED, loads.valueBytes));
 
     static final List<Row<RedisLoads>> SMALL_VALUES = List.of(
-            Row.of("set", "SET", loads -> loads.strings().timed(1, "SET", STRING + RANDOM, loads.value)),
+            Row.of("set", "SET", loads -> loads.strings().setRandom(1, loads.valueBytes)),
             Row.of("get", "GET", loads -> loads.strings().timed(1, "GET", STRING + RANDOM)),
             SET_PIPELINED,
             Row.of(
@@ -56,11 +57,16 @@ final class RedisLoads implements RowBenchmark.Loads {
                     "GET, 16 in a pipeline",
                     loads -> loads.strings().timed(PIPELINED, "GET", STRING + RANDOM)),
             Row.of("mget", "MGET of 20 keys", RedisLoads::mget),
-            new Row<>("put", "put of the Java client", loads -> loads.put(1), Server::isMurmur),
+            new Row<>("put", "put of the Java client", loads -> loads.send(Request.PUT), Server::isMurmur),
             new Row<>(
                     "put-all",
                     "putAll of the Java client, per entry of 100",
-                    loads -> loads.put(PUT_ALL_ENTRIES),
+                    loads -> loads.send(Request.PUT_ALL),
+                    Server::isMurmur),
+            new Row<>(
+                    "get-all",
+                    "getAll of the Java client, per entry of 100",
+                    loads -> loads.send(Request.GET_ALL),
                     Server::isMurmur),
             Row.of(
                     "hot-key",
@@ -95,7 +101,7 @@ final class RedisLoads implements RowBenchmark.Loads {
     static final Row<RedisLoads> BULK = Row.of(
             "bulk",
             "SETs of new keys over one connection",
-            loads -> loads.set("bulk" + loads.bulkLoads++ + ":", loads.bulkKeys, loads.value));
+            loads -> loads.set("bulk" + loads.bulkLoads++ + ":", loads.bulkKeys, loads::randomValue));
 
     static final List<Row<RedisLoads>> MANY_KEYS = List.of(
             Row.of(
@@ -113,20 +119,28 @@ final class RedisLoads implements RowBenchmark.Loads {
 
     private final LoadGenerator generator;
     private final int keys;
-    private final String value;
+    private final @Nullable JavaClient javaClient;
+    private final int valueBytes;
     private final int bulkKeys;
     private final LargeValueLoads largeValues;
 
-    /** The value that the strings were last filled with. */
-    private String filledValue = "";
+    /** What the string keys hold. */
+    private enum Contents {
+        NOTHING,
+        RANDOM_VALUES,
+        COUNTERS
+    }
 
+    private Contents contents = Contents.NOTHING;
     private boolean hasHashes;
     private int bulkLoads;
 
-    RedisLoads(LoadGenerator generator, int keys, int valueBytes, int bulkKeys) {
+    /** Creates the loads. Without a Java client, its rows cannot run. */
+    RedisLoads(LoadGenerator generator, @Nullable JavaClient javaClient, int keys, int valueBytes, int bulkKeys) {
         this.generator = generator;
         this.keys = keys;
-        this.value = SampleValues.text(1, valueBytes);
+        this.javaClient = javaClient;
+        this.valueBytes = valueBytes;
         this.bulkKeys = bulkKeys;
         this.largeValues = new LargeValueLoads(generator, valueBytes);
     }
@@ -136,15 +150,15 @@ final class RedisLoads implements RowBenchmark.Loads {
         return generator.server();
     }
 
-    /** Returns the generator once all strings have their usual value. */
+    /** Returns the generator once all strings have random values. */
     private LoadGenerator strings() throws IOException, InterruptedException {
-        return stringsOf(value);
+        return stringsOf(Contents.RANDOM_VALUES, this::randomValue);
     }
 
-    private LoadGenerator stringsOf(String needed) throws IOException, InterruptedException {
-        if (!needed.equals(filledValue)) {
-            set(STRING, keys, needed);
-            filledValue = needed;
+    private LoadGenerator stringsOf(Contents needed, Supplier<String> values) throws IOException, InterruptedException {
+        if (needed != contents) {
+            set(STRING, keys, values);
+            contents = needed;
         }
         return generator;
     }
@@ -162,8 +176,12 @@ final class RedisLoads implements RowBenchmark.Loads {
         return strings().timed(1, ("MGET" + (" " + STRING + RANDOM).repeat(MGET_KEYS)).split(" ", -1));
     }
 
-    private Sample put(int entriesPerRequest) throws IOException, InterruptedException {
-        return strings().put(entriesPerRequest, number -> key(STRING, number), value);
+    private String randomValue() {
+        return SampleValues.text(ThreadLocalRandom.current().nextLong(), valueBytes);
+    }
+
+    private Sample send(Request request) throws IOException, InterruptedException {
+        return strings().repeat(Objects.requireNonNull(javaClient), request);
     }
 
     private Sample setIfAbsent(String prefix) throws IOException, InterruptedException {
@@ -179,18 +197,18 @@ final class RedisLoads implements RowBenchmark.Loads {
     }
 
     private Sample increment(int pipelined) throws IOException, InterruptedException {
-        return stringsOf("0").timed(pipelined, "INCR", STRING + RANDOM);
+        return stringsOf(Contents.COUNTERS, () -> "0").timed(pipelined, "INCR", STRING + RANDOM);
     }
 
     private Sample deleteExisting() throws IOException, InterruptedException {
         int count = Math.min(keys, MAX_DELETIONS);
-        set(TEMPORARY, count, "1");
+        set(TEMPORARY, count, () -> "1");
         return strings().sequential(count, "DEL", TEMPORARY + RANDOM);
     }
 
     private void setOrGetHotKey(Jedis redis) {
         if (ThreadLocalRandom.current().nextBoolean()) {
-            redis.set(key(STRING, 0), value);
+            redis.set(key(STRING, 0), randomValue());
         } else {
             redis.get(key(STRING, 0));
         }
@@ -219,8 +237,8 @@ final class RedisLoads implements RowBenchmark.Loads {
         Verify.verify(matches == 0, "found %s keys that were never written", matches);
     }
 
-    private Sample set(String prefix, int count, String newValue) throws IOException, InterruptedException {
-        return generator.pipe(count, number -> List.of("SET", key(prefix, number), newValue));
+    private Sample set(String prefix, int count, Supplier<String> values) throws IOException, InterruptedException {
+        return generator.pipe(count, number -> List.of("SET", key(prefix, number), values.get()));
     }
 
     static String key(String prefix, int number) {

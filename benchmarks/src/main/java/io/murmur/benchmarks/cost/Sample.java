@@ -10,41 +10,45 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * One measurement. The p99 is 0 if not measured. The CPU time is per successful call, summed over all processes.
+ * One measurement. The CPU time and the allocated bytes are per successful call, summed over all processes. The p99 and
+ * the allocated bytes are 0 if not measured.
  *
  * @param errors the message of each failed call
  */
-record Sample(double callsPerSecond, double p99Millis, double cpuMicros, List<String> errors) {
-    Sample(double callsPerSecond, double p99Millis, double cpuMicros) {
-        this(callsPerSecond, p99Millis, cpuMicros, List.of());
+record Sample(double callsPerSecond, double p99Millis, double cpuMicros, double allocatedBytes, List<String> errors) {
+    Sample(double callsPerSecond, double p99Millis, double cpuMicros, double allocatedBytes) {
+        this(callsPerSecond, p99Millis, cpuMicros, allocatedBytes, List.of());
     }
 
-    /** Computes a sample from the totals of a turn. */
-    static Sample of(long calls, long nanos, List<Long> latencyNanos, double totalCpuMicros) {
-        double p99Nanos =
-                latencyNanos.isEmpty() ? 0 : Quantiles.percentiles().index(99).compute(latencyNanos);
-        return new Sample(calls * 1e9 / nanos, p99Nanos / 1e6, totalCpuMicros / calls);
+    /** Replaces the throughput and the p99 with those that the client measured. */
+    Sample withTiming(double clientCallsPerSecond, double clientP99Millis) {
+        return new Sample(clientCallsPerSecond, clientP99Millis, cpuMicros, allocatedBytes, errors);
     }
 
     Sample withErrors(Collection<String> messages) {
-        return new Sample(callsPerSecond, p99Millis, cpuMicros, List.copyOf(messages));
+        return new Sample(callsPerSecond, p99Millis, cpuMicros, allocatedBytes, List.copyOf(messages));
     }
 
     /**
-     * Takes the median of each metric separately, because a flush distorts the p99 more than the CPU time. Keeps the
-     * errors of all turns.
+     * Takes the median of each metric separately, because a flush distorts the p99 more than the CPU time. Takes the
+     * mean allocation of all calls, because the median would omit flushes and compactions. Keeps the errors of all turns.
      */
     static Sample median(List<Sample> turns) {
         return new Sample(
                 median(turns, Sample::callsPerSecond),
                 median(turns, Sample::p99Millis),
                 median(turns, Sample::cpuMicros),
+                sum(turns, turn -> turn.allocatedBytes * turn.callsPerSecond) / sum(turns, Sample::callsPerSecond),
                 turns.stream().flatMap(turn -> turn.errors().stream()).toList());
     }
 
     /** Returns the median of each server's turns, by server name. */
     static Map<String, Sample> medians(ListMultimap<String, Sample> turns) {
         return Maps.transformValues(Multimaps.asMap(turns), Sample::median);
+    }
+
+    private static double sum(List<Sample> turns, ToDoubleFunction<Sample> metric) {
+        return turns.stream().mapToDouble(metric).sum();
     }
 
     private static double median(List<Sample> turns, ToDoubleFunction<Sample> metric) {

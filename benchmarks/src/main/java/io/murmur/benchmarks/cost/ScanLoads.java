@@ -43,7 +43,7 @@ final class ScanLoads implements RowBenchmark.Loads, Closeable {
     static final Row<ScanLoads> BATCH = Row.of(
             "batch",
             "putAll and getAll of 1,000 keys, with the client's CPU time",
-            loads -> loads.batches.measure(loads.server(), loads.time));
+            loads -> loads.batches.measureWithClient(loads.server(), JavaClient.Request.PUT_AND_GET_ALL, loads.time));
     static final Row<ScanLoads> DBSIZE = Row.of("dbsize", "first DBSIZE", ScanLoads::countNewKeys);
 
     /** The rows, in the order in which they are measured. Each adds keys to the same cache. */
@@ -56,7 +56,7 @@ final class ScanLoads implements RowBenchmark.Loads, Closeable {
     private final LocalCluster nodes;
     private final int keys;
     private final Duration time;
-    private final BatchClient batches;
+    private final JavaClient batches;
     private int kills;
 
     /** Starts the build's Java client. {@link #DBSIZE} writes and counts {@code keys} keys. */
@@ -65,7 +65,7 @@ final class ScanLoads implements RowBenchmark.Loads, Closeable {
         this.nodes = nodes;
         this.keys = keys;
         this.time = time;
-        this.batches = new BatchClient(build, nodes.address(0));
+        this.batches = new JavaClient(build, nodes.address(0), 1, keys, 100);
     }
 
     @Override
@@ -127,11 +127,10 @@ final class ScanLoads implements RowBenchmark.Loads, Closeable {
         batches.close();
     }
 
-    private static Sample time(Server server, Runnable task) throws IOException {
-        double before = server.cpuMicros();
-        long start = System.nanoTime();
+    private static Sample time(Server server, Runnable task) throws IOException, InterruptedException {
+        Meter meter = new Meter(server);
         task.run();
-        return Sample.of(1, System.nanoTime() - start, List.of(), server.cpuMicros() - before);
+        return meter.stop(1, List.of());
     }
 
     private static void scan(Jedis redis) {

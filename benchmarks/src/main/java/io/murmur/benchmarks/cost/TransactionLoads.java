@@ -71,14 +71,14 @@ final class TransactionLoads implements RowBenchmark.Loads {
     }
 
     /** Drains a backlog that takes about one turn. */
-    private Sample drain(List<Integer> ports) throws IOException {
+    private Sample drain(List<Integer> ports) throws IOException, InterruptedException {
         int backlog = Math.max(MIN_BACKLOG, (int) (drainRates.getOrDefault(ports, 0.0) * time.toMillis() / 1000));
         Sample sample = bullMq.drain(server, ports, newQueueName(), backlog);
         drainRates.put(ports, sample.callsPerSecond());
         return sample;
     }
 
-    private Sample addJobs() throws IOException {
+    private Sample addJobs() throws IOException, InterruptedException {
         return bullMq.add(server, newQueueName(), time);
     }
 

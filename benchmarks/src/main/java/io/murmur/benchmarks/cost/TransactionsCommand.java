@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Measures pipelines, transactions and a job queue on Murmur, on Valkey, and optionally on another build of Murmur. */
 @Command(
@@ -28,9 +27,6 @@ import picocli.CommandLine.Option;
         footer = {"", "Example: ./murmur bench transactions --baseline ../murmur-before"})
 public final class TransactionsCommand extends RowBenchmark<TransactionLoads> {
 
-    @Option(names = "--no-peer", description = "do not measure the --server")
-    private boolean hasNoPeer;
-
     @Mixin
     private PeerOptions peer = new PeerOptions();
 
@@ -42,7 +38,7 @@ public final class TransactionsCommand extends RowBenchmark<TransactionLoads> {
     protected Results prepare() throws IOException {
         options().check();
         String title = "Transactions and job queues";
-        return hasNoPeer ? newPage(title) : newPage(title, versionOf(peer.program()));
+        return peer.isOmitted() ? newPage(title) : newPage(title, versionOf(peer.program()));
     }
 
     @Override
@@ -53,10 +49,12 @@ public final class TransactionsCommand extends RowBenchmark<TransactionLoads> {
             List<TransactionLoads> servers = new ArrayList<>();
             for (Build build : builds()) {
                 servers.add(new TransactionLoads(
-                        Server.of(build.name(), start(build)), bullMq, options().time()));
+                        Server.of(build.name(), start(build)).withAllocation(),
+                        bullMq,
+                        options().time()));
             }
             warmUp(selected(TransactionLoads.ROWS), servers);
-            if (!hasNoPeer) {
+            if (!peer.isOmitted()) {
                 Server synced = startPeer(CostReport.SYNCED_PEER, peer.program(), Appending.ALWAYS);
                 servers.add(new TransactionLoads(synced, bullMq, options().time()));
             }

@@ -23,7 +23,14 @@ final class TransactionsReport {
 
     void startTable() {
         page.header(
-                "load", "server", "calls/s", "p99, ms", "total server CPU, µs/call", "throughput / peer's", "errors");
+                "load",
+                "server",
+                "calls/s",
+                "p99, ms",
+                "total server CPU, µs/call",
+                "allocated, bytes/call",
+                "throughput / peer's",
+                "errors");
     }
 
     /** Adds a line for each server. */

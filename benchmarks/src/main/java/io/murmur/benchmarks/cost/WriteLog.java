@@ -53,7 +53,7 @@ final class WriteLog {
         connection.sendCommand(
                 Command.MSET,
                 writes.stream()
-                        .flatMap(write -> Stream.of(write.key(), String.valueOf(write.id())))
+                        .flatMap(write -> Stream.of(write.key(), write.value()))
                         .toArray(String[]::new));
         return record(writes, connection.getMany(1));
     }
@@ -119,7 +119,7 @@ final class WriteLog {
         return switch (reply) {
             case null -> 0;
             case Long size -> size;
-            case byte[] value -> Long.parseLong(new String(value, StandardCharsets.US_ASCII));
+            case byte[] value -> Long.parseLong(new String(value, StandardCharsets.US_ASCII).split(" ", 2)[0]);
             default -> throw new IOException("cannot read " + key + " to verify it: " + reply);
         };
     }

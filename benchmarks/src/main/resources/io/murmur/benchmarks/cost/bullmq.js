@@ -1,5 +1,6 @@
 // The BullMQ client of "./murmur bench transactions"; see BullMq.java. Each input line is the JSON array
 // [FUNCTION, ARGUMENTS], and each output line is the function's result. An exception ends the process.
+const { randomBytes } = require('node:crypto');
 const readline = require('node:readline');
 const { Queue, Worker } = require('bullmq');
 
@@ -10,6 +11,8 @@ const MAX_IDLE_SECONDS = 60;
 const WORKER = { concurrency: 50, autorun: false, lockDuration: 10_000, stalledInterval: 5000, maxStalledCount: 10 };
 
 const connection = (port) => ({ host: '127.0.0.1', port });
+// Returns a job's data, with 100 random characters.
+const data = () => ({ value: randomBytes(75).toString('base64') });
 const now = () => Math.round(performance.now() * 1e6);
 
 let queue;
@@ -18,7 +21,7 @@ let errors;
 
 // BullMQ ignores a job whose id exists, so a retry adds no job twice.
 async function addBulk(first, length) {
-  const jobs = Array.from({ length }, (_, i) => ({ name: 'job', data: {}, opts: { jobId: `job${first + i}` } }));
+  const jobs = Array.from({ length }, (_, i) => ({ name: 'job', data: data(), opts: { jobId: `job${first + i}` } }));
   for (let attempt = 1; ; attempt++) {
     try {
       return await queue.addBulk(jobs);
@@ -47,7 +50,7 @@ const functions = {
     const start = now();
     do {
       const sent = now();
-      await queue.add('job', {}).catch((error) => errors.push(error.message));
+      await queue.add('job', data()).catch((error) => errors.push(error.message));
       latencyNanos.push(now() - sent);
     } while (now() - start < nanos);
     return { jobs: latencyNanos.length - errors.length, nanos: now() - start, latencyNanos, errors };

@@ -16,13 +16,13 @@ class CostReportTest {
         StringWriter out = new StringWriter();
         CostReport report = new CostReport(new Results(new PrintWriter(out), "title", "cost", "versions"));
 
-        report.add("INCR", Map.of("Murmur", new Sample(2000, 3, 90), "baseline", new Sample(1000, 4, 200)));
+        report.add("INCR", Map.of("Murmur", new Sample(2000, 3, 90, 2000), "baseline", new Sample(1000, 4, 200, 8000)));
         report.addMemory(Map.of("Murmur", 300L << 20));
 
         assertThat(out.toString().lines())
                 .contains(
-                        "| INCR | Murmur | 2,000 (2.000×) | 3.0 (0.750×) | 90.0 (0.450×) |",
-                        "| INCR | baseline | 1,000 | 4.0 | 200.0 |",
+                        "| INCR | Murmur | 2,000 (2.000×) | 3.0 (0.750×) | 90.0 (0.450×) | 2,000 (0.250×) |",
+                        "| INCR | baseline | 1,000 | 4.0 | 200.0 | 8,000 |",
                         "| Murmur | 300 |");
     }
 
@@ -31,10 +31,10 @@ class CostReportTest {
         StringWriter out = new StringWriter();
         TransactionsReport report =
                 new TransactionsReport(new Results(new PrintWriter(out), "title", "transactions", "versions"));
-        Sample clean = new Sample(2000, 3, 90);
+        Sample clean = new Sample(2000, 3, 90, 0);
         Sample failing = Sample.median(List.of(
-                new Sample(500, 4, 200, List.of("TIMEOUT of one", "TRYAGAIN later")),
-                new Sample(500, 4, 200, List.of("TIMEOUT of another"))));
+                new Sample(500, 4, 200, 70, List.of("TIMEOUT of one", "TRYAGAIN later")),
+                new Sample(500, 4, 200, 70, List.of("TIMEOUT of another"))));
 
         report.add("MSET of 20 random keys", Map.of("baseline", failing, "peer, synced", clean));
         assertThat(report.hasCurrentBuildFailed()).isFalse();
@@ -43,14 +43,15 @@ class CostReportTest {
 
         assertThat(out.toString().lines())
                 .contains(
-                        "| MSET of 20 random keys | baseline | 500 | 4.0 | 200.0 | 0.250 | 2 TIMEOUT, 1 TRYAGAIN |",
-                        "| MSET of 20 random keys | peer, synced | 2,000 | 3.0 | 90.0 | 1.000 | 0 |");
+                        "| MSET of 20 random keys | baseline | 500 | 4.0 | 200.0 | 70 | 0.250 | 2 TIMEOUT, 1 TRYAGAIN |",
+                        "| MSET of 20 random keys | peer, synced | 2,000 | 3.0 | 90.0 |  | 1.000 | 0 |");
     }
 
     @Test
-    void takesMedianOfEachMetricSeparately() {
-        List<Sample> turns = List.of(new Sample(300, 4, 30), new Sample(100, 23, 35), new Sample(200, 5, 40));
+    void takesMeanAllocationOfAllCallsAndMedianOfEachOtherMetric() {
+        List<Sample> turns =
+                List.of(new Sample(300, 4, 30, 10), new Sample(100, 23, 35, 70), new Sample(200, 5, 40, 10));
 
-        assertThat(Sample.median(turns)).isEqualTo(new Sample(200, 5, 35));
+        assertThat(Sample.median(turns)).isEqualTo(new Sample(200, 5, 35, 20));
     }
 }
