@@ -129,7 +129,7 @@ final class FrameFuzzer {
                         new AtomicOperation.CompareAndSet(
                                 TypedValue.string(new byte[] {1}), TypedValue.string(new byte[] {2}), 0),
                         true,
-                        new IdempotencyKey(version, 0, true),
+                        new IdempotencyKey(version, 0, true, 1),
                         List.of(),
                         Consistency.SERIAL),
                 new ClientReply.One(
@@ -139,8 +139,8 @@ final class FrameFuzzer {
                 new ClientReply.Many(8, 1, List.of(new ClientReply.Value(live, version, 2))),
                 new ClientReply.One(9, 1, new ClientReply.Failed(new Failure.Overloaded("here"))),
                 new PeerRequest.Write(10, 1, deadline, key, live),
-                new PeerRequest.Write(26, 1, deadline, key, live, new IdempotencyKey(version, 0, false)),
-                new PeerReply.DuplicateWrite(27, 1, version),
+                new PeerRequest.Write(26, 1, deadline, key, live, IdempotencyKey.ofNode(version, 0)),
+                new PeerReply.DuplicateWrite(27, 1),
                 new PeerRequest.Write(11, 1, deadline, key, new Cell.Tombstone(version)),
                 new PeerRequest.Read(12, 1, deadline, key),
                 new PeerRequest.ReadDigest(13, 1, deadline, key),
@@ -185,7 +185,6 @@ final class FrameFuzzer {
                         List.of(new PeerReply.ProposalRecord(version, Version.ZERO)),
                         null,
                         Digest.ABSENT,
-                        true,
                         true),
                 new StoreWrites(30, 1, deadline, List.of(new PeerRequest.Write(31, 1, deadline, key, live))),
                 new WritesStored(30, 1, 1),

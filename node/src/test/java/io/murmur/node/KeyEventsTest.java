@@ -401,7 +401,7 @@ class KeyEventsTest {
 
         for (String node : List.of("a", "b", "c")) {
             boolean isFirst = node.equals("a");
-            IdempotencyKey origin = new IdempotencyKey(version, start, !isFirst);
+            IdempotencyKey origin = new IdempotencyKey(version, start, !isFirst, 1);
             AtomicOperation create = new AtomicOperation.PutIfAbsent(value, 0);
             try (RawConnection connection = RawConnection.connectAsClient(cluster.port(node));
                     RespClient marker = client(node)) {
@@ -431,7 +431,7 @@ class KeyEventsTest {
         assertThat(events).containsExactly("set k", "expire k", "new n", "set n", "del y", "del x");
 
         // Another client has chosen the same version for another value.
-        IdempotencyKey collision = new IdempotencyKey(version, start, false);
+        IdempotencyKey collision = new IdempotencyKey(version, start, false, 2);
         TypedValue other = TypedValue.string(new byte[] {2});
         try (RawConnection connection = RawConnection.connectAsClient(cluster.port("a"))) {
             connection.send(

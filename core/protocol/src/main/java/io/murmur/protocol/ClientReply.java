@@ -10,7 +10,6 @@ import io.murmur.model.TagGeneration;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.ClusterUsers;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.pubsub.Delivery;
 import io.murmur.protocol.schema.Wire;
@@ -56,11 +55,6 @@ public sealed interface ClientReply extends Message.Reply {
     @Wire(20)
     record One(long id, long epoch, Result result, @Nullable Trace trace) implements ClientReply {
 
-        @Override
-        public int sinceVersion() {
-            return isSuperseded(result) ? ClusterVersion.V6 : ClusterVersion.V5;
-        }
-
         /** Creates a reply without a trace. */
         public One(long id, long epoch, Result result) {
             this(id, epoch, result, null);
@@ -72,12 +66,7 @@ public sealed interface ClientReply extends Message.Reply {
     record Many(
             long id,
             long epoch,
-            @Size(ClientRequest.MAX_BATCH) List<Result> results) implements ClientReply {
-        @Override
-        public int sinceVersion() {
-            return results.stream().anyMatch(ClientReply::isSuperseded) ? ClusterVersion.V6 : ClusterVersion.V5;
-        }
-    }
+            @Size(ClientRequest.MAX_BATCH) List<Result> results) implements ClientReply {}
 
     /**
      * Returns the coordinator's ring and time.
@@ -101,12 +90,7 @@ public sealed interface ClientReply extends Message.Reply {
     /** Lists the settings of all open caches in the node's ring. */
     @Wire(24)
     record CachesReply(
-            long id, long epoch, @Size(MAX_CACHES) List<CacheSettings> caches) implements ClientReply {
-        @Override
-        public int sinceVersion() {
-            return caches.stream().allMatch(CacheSettings::isLegacy) ? ClusterVersion.V5 : ClusterVersion.V6;
-        }
-    }
+            long id, long epoch, @Size(MAX_CACHES) List<CacheSettings> caches) implements ClientReply {}
 
     /**
      * The result of a successful read.

@@ -9,7 +9,6 @@ import io.murmur.model.Slots;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.pubsub.TopicMessage;
 import io.murmur.protocol.schema.Wire;
@@ -75,11 +74,6 @@ public sealed interface ClientRequest extends Message.Request {
     /** Returns the identity of a write across its attempts, or null if the request has none. */
     default @Nullable IdempotencyKey origin() {
         return null;
-    }
-
-    @Override
-    default int sinceVersion() {
-        return IdempotencyKey.sinceVersion(origin());
     }
 
     /** A request that addresses exactly one key. */
@@ -367,7 +361,7 @@ public sealed interface ClientRequest extends Message.Request {
      * @param tags see {@link Put}; if empty, an operation that modifies an entry keeps its tags
      * @param level SERIAL or LOCAL_SERIAL
      */
-    @Wire({AtomicUpdate.TYPE_SERIAL, AtomicUpdate.TYPE_LOCAL_SERIAL})
+    @Wire(16)
     record AtomicUpdate(
             long id,
             long epoch,
@@ -377,10 +371,8 @@ public sealed interface ClientRequest extends Message.Request {
             boolean traced,
             @Nullable IdempotencyKey origin,
             List<TagGeneration> tags,
-            @As("level of update") Consistency level)
+            Consistency level)
             implements OneKey {
-        public static final int TYPE_SERIAL = 16;
-        public static final int TYPE_LOCAL_SERIAL = 26;
 
         public AtomicUpdate {
             if (!level.isSerial()) {
@@ -396,11 +388,6 @@ public sealed interface ClientRequest extends Message.Request {
         @Override
         public String name() {
             return hyphenated(operation.getClass());
-        }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            return level.equals(Consistency.SERIAL) ? TYPE_SERIAL : TYPE_LOCAL_SERIAL;
         }
     }
 
@@ -439,7 +426,7 @@ public sealed interface ClientRequest extends Message.Request {
      * @param lockId a secret random id, or {@link #NO_LOCKS}. After a conflict, the node may keep the keys locked for
      *     the next commit with this id
      */
-    @Wire({Commit.TYPE, Commit.TYPE_WITH_LOCK_ID})
+    @Wire(103)
     record Commit(
             long id,
             long epoch,
@@ -448,10 +435,8 @@ public sealed interface ClientRequest extends Message.Request {
             Consistency level,
             @Nullable CommitId commitId,
             @Nullable IdempotencyKey origin,
-            @As("lock id") long lockId)
+            long lockId)
             implements MultiKey {
-        public static final int TYPE = 103;
-        public static final int TYPE_WITH_LOCK_ID = 105;
 
         /** The {@link #lockId} of a commit that keeps no locks after a conflict. */
         public static final long NO_LOCKS = 0;
@@ -472,16 +457,6 @@ public sealed interface ClientRequest extends Message.Request {
                 @Nullable CommitId commitId,
                 @Nullable IdempotencyKey origin) {
             this(id, epoch, deadlineNanos, steps, level, commitId, origin, NO_LOCKS);
-        }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            return lockId == NO_LOCKS ? TYPE : TYPE_WITH_LOCK_ID;
-        }
-
-        @Override
-        public int sinceVersion() {
-            return lockId == NO_LOCKS ? IdempotencyKey.sinceVersion(origin) : ClusterVersion.V6;
         }
 
         /** Returns the request of each step. */
@@ -556,8 +531,7 @@ public sealed interface ClientRequest extends Message.Request {
      *
      * @param origin see {@link Put}
      * @param level a write level, which selects the regions that the majority is taken from
-     * @param partitions the partitions of a {@link Failure.Superseded}, in ascending order, or empty for all. Only sent
-     *     with a client id
+     * @param partitions the partitions of a {@link Failure.Superseded}, in ascending order, or empty for all
      */
     @Wire(17)
     record Clear(
@@ -567,7 +541,7 @@ public sealed interface ClientRequest extends Message.Request {
             @As("cache") String cache,
             @Nullable IdempotencyKey origin,
             @Nullable Consistency level,
-            @As("partitions to clear") List<Integer> partitions)
+            @As("partitions") List<Integer> partitions)
             implements CacheWide {
 
         /** Creates a request for all partitions. */

@@ -257,8 +257,8 @@ public sealed interface Failure {
     }
 
     /**
-     * Asks the client to send its write again with a version above {@code version}. Only a request with a {@linkplain
-     * IdempotencyKey#clientId client id} gets this reply, and applications never see it.
+     * Asks the client to send its write again with a version above {@code version}. Only a request with an
+     * {@link IdempotencyKey} gets this reply, and applications never see it.
      *
      * @param effect {@code UNKNOWN} for a plain write, which replicas may have stored with its old version. {@code
      *     NONE}

@@ -1,8 +1,6 @@
 package io.murmur.protocol;
 
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a write across retries and coordinators, so that it is applied only once.
@@ -10,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the write's version, chosen before it is sent; also the id of an atomic operation
  * @param sinceNanos an upper bound on the write's start time, on the local monotonic clock; transmitted as an age
  * @param isRetry whether the write may have been sent before with this version
- * @param clientId the random id of a client that handles {@link Failure.Superseded}. It is 0 for a write that a node
- *     has started, and for a client that has not seen cluster version 6
+ * @param clientId the random id of a client that handles {@link Failure.Superseded}. It is 0 only for a plain write that
+ *     a node has started; nodes reject a client request with that id
  * @param startMillis the time of the write's first version, from which its TTL counts, in milliseconds since the Unix
  *     epoch
  */
@@ -22,9 +20,9 @@ public record IdempotencyKey(Version version, long sinceNanos, boolean isRetry, 
         this(version, sinceNanos, isRetry, clientId, version.wallMillis());
     }
 
-    /** Creates a key without a client id. */
-    public IdempotencyKey(Version version, long sinceNanos, boolean isRetry) {
-        this(version, sinceNanos, isRetry, 0);
+    /** Returns the key of a plain write that a node starts and restamps itself, and that no client retries. */
+    public static IdempotencyKey ofNode(Version version, long sinceNanos) {
+        return new IdempotencyKey(version, sinceNanos, false, 0);
     }
 
     public boolean hasClientId() {
@@ -39,10 +37,5 @@ public record IdempotencyKey(Version version, long sinceNanos, boolean isRetry, 
     /** Returns the key for the first attempt with a higher version. */
     public IdempotencyKey restamped(long timestamp) {
         return new IdempotencyKey(new Version(timestamp, version.node()), sinceNanos, false, clientId, startMillis);
-    }
-
-    /** Returns the {@link Message#sinceVersion} that a message needs for the given key. */
-    public static int sinceVersion(@Nullable IdempotencyKey origin) {
-        return origin != null && origin.hasClientId() ? ClusterVersion.V6 : ClusterVersion.V5;
     }
 }

@@ -125,9 +125,7 @@ public final class WriteAttempts {
         IdempotencyKey origin = canRestamp() ? restamp() : leastRecentlySent();
         List<Integer> indexes = new ArrayList<>();
         for (int i = 0; i < writes.size(); i++) {
-            // Without a client id, nodes recognize a repeated batch by its values, so it must stay complete.
-            if ((!writes.get(i).hasSucceeded() || !first.hasClientId())
-                    && writes.get(i).origin.equals(origin)) {
+            if (!writes.get(i).hasSucceeded() && writes.get(i).origin.equals(origin)) {
                 indexes.add(i);
             }
         }
@@ -228,9 +226,9 @@ public final class WriteAttempts {
      * Returns whether the replicas have certainly recorded a result, so that no other attempt is applied. They cannot
      * repeat a large result, so a late reply may be the only one with the elements that a change has removed.
      */
-    private boolean isRecorded(Result result) {
+    private static boolean isRecorded(Result result) {
         return result instanceof ClientReply.Committed
-                || (result instanceof Written && first.hasClientId())
+                || result instanceof Written
                 || (result instanceof ClientReply.Elements elements && elements.effect() != KeyEffect.NONE);
     }
 

@@ -316,7 +316,7 @@ class AuthorizationTest {
         ClientRequest.PutEntry mine = new ClientRequest.PutEntry(Key.of("own", "1"), TypedValue.string(new byte[] {1}));
         ClientRequest.PutEntry others =
                 new ClientRequest.PutEntry(Key.of("readable", "2"), TypedValue.string(new byte[] {2}));
-        IdempotencyKey origin = new IdempotencyKey(new Version(1, new NodeId(1, 2)), 8, true);
+        IdempotencyKey origin = new IdempotencyKey(new Version(1, new NodeId(1, 2)), 8, true, 1);
         ClientRequest.PutAll all =
                 new ClientRequest.PutAll(7, 3, 9, List.of(others, mine), 5, null, true, origin, List.of());
 

@@ -146,7 +146,7 @@ public final class CallContext {
     }
 
     public ValueCompressor compressor() {
-        return new ValueCompressor(settings.caches(), environment.ring());
+        return new ValueCompressor(settings.caches());
     }
 
     public CallLimits limits() {

@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** Computes request deadlines, the timeouts of individual steps, and the resend schedule. */
 public final class CallTimes {
 
-    /** A write whose version is at least this old on arrival is treated as a possible retry. */
-    private static final long POSSIBLE_RETRY_AGE_MILLIS = 30;
-
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** Cap on the remaining time that {@link #fractionOfRemaining} divides. */
@@ -30,11 +27,6 @@ public final class CallTimes {
     private static final long MIN_OVERLOAD_BACKOFF_NANOS = Duration.ofMillis(5).toNanos();
     private static final long MAX_OVERLOAD_BACKOFF_NANOS =
             Duration.ofMillis(500).toNanos();
-
-    /**
-     * Minimum time before a client without a client id retries a write. Its write is restamped only within this time.
-     */
-    public static final long MIN_CLIENT_RETRY_NANOS = 40_000_000;
 
     private final Clock clock;
     private final Timers timers;
@@ -114,22 +106,6 @@ public final class CallTimes {
     }
 
     /**
-     * Returns the request's origin, marked as a possible retry if the request arrived late. Its client may have resent
-     * it to another node meanwhile, for example while this node was stalled. A node that has just started may hold a
-     * request while it checks its clock. That clock may be behind, so the version does not show this delay.
-     *
-     * <p>An origin with a client id is never marked, because its safety does not depend on this estimate.
-     */
-    public @Nullable IdempotencyKey markRetryIfDelayed(@Nullable IdempotencyKey clientOrigin) {
-        if (clientOrigin == null || clientOrigin.isRetry() || clientOrigin.hasClientId()) {
-            return clientOrigin;
-        }
-        boolean isDelayed = clock.wallMillis() - clientOrigin.version().wallMillis() >= POSSIBLE_RETRY_AGE_MILLIS
-                || clock.monotonicNanos() - clientOrigin.sinceNanos() > MIN_CLIENT_RETRY_NANOS;
-        return isDelayed ? clientOrigin.asRetry() : clientOrigin;
-    }
-
-    /**
      * Returns a write's deadline, corrected for time in transit. Deadlines are sent as remaining time, so only the
      * write's version shows how long the request sat in the socket, for example during a stall. Delays within the
      * allowed clock skew are ignored.
@@ -138,26 +114,11 @@ public final class CallTimes {
         if (clientOrigin == null) {
             return reportedDeadlineNanos;
         }
-        long transitMillis = transitMillis(clientOrigin);
+        long reportedAgeMillis = (clock.monotonicNanos() - clientOrigin.sinceNanos()) / NANOS_PER_MILLI;
+        long transitMillis = clock.wallMillis() - clientOrigin.startMillis() - reportedAgeMillis;
         return transitMillis > hybridClock.maxSkewMillis()
                 ? reportedDeadlineNanos - transitMillis * NANOS_PER_MILLI
                 : reportedDeadlineNanos;
-    }
-
-    /**
-     * Estimates the time since a client sent this attempt of a write. The estimate is too high if the client's clock is
-     * behind, and too low if the write's version is ahead of this node's clock.
-     *
-     * @param arrivedNanos the time at which this node read the request, on the monotonic clock
-     */
-    public long attemptAgeNanos(long arrivedNanos, IdempotencyKey clientOrigin) {
-        return clock.monotonicNanos() - arrivedNanos + Math.max(0, transitMillis(clientOrigin)) * NANOS_PER_MILLI;
-    }
-
-    /** Returns by how much a write's first version is older than the age that its client reported. */
-    private long transitMillis(IdempotencyKey clientOrigin) {
-        long ageMillis = clock.wallMillis() - clientOrigin.startMillis();
-        return ageMillis - (clock.monotonicNanos() - clientOrigin.sinceNanos()) / NANOS_PER_MILLI;
     }
 
     /**

@@ -1,17 +1,15 @@
 package io.murmur.quorum.call;
 
-import io.murmur.cluster.RingSource;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import org.jspecify.annotations.Nullable;
 
-/** Compresses the values that a coordinator writes, if their cache and the cluster version allow it (decision 0083). */
-public record ValueCompressor(Caches caches, RingSource ring) {
+/** Compresses the values that a coordinator writes, if their cache allows it (decision 0083). */
+public record ValueCompressor(Caches caches) {
 
     /** Returns a new value in the form in which replicas store it. */
     public TypedValue compress(Key key, TypedValue value) {
@@ -29,7 +27,7 @@ public record ValueCompressor(Caches caches, RingSource ring) {
     }
 
     private boolean shouldCompress(Key key, TypedValue value) {
-        if (!value.isCompressionCandidate() || ring.current().version() < ClusterVersion.V6) {
+        if (!value.isCompressionCandidate()) {
             return false;
         }
         // Internal records change too often. Pages never change.

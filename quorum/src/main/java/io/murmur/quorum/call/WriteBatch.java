@@ -76,9 +76,8 @@ final class WriteBatch implements PeerCalls.ReplyHandler {
             this.call = call;
             this.request = call.request(id);
             this.plan = call.plan();
-            this.remoteRequest = request instanceof PeerRequest.Accept accept
-                    ? Deltas.encode(accept, call.parent(), plan.ring())
-                    : request;
+            this.remoteRequest =
+                    request instanceof PeerRequest.Accept accept ? Deltas.encode(accept, call.parent()) : request;
             this.rule = plan.rule(call.level());
             this.waits = call.trace().callerWaits();
             this.startedNanos = call.trace().startedNanos();

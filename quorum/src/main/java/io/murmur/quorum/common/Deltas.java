@@ -6,8 +6,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Checksums;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.wire.MalformedException;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
@@ -35,11 +33,10 @@ public final class Deltas {
      *
      * @param parent the cell that the request's first link names, or null if there is none
      */
-    public static PeerRequest.Accept encode(PeerRequest.Accept accept, @Nullable Cell parent, Ring ring) {
+    public static PeerRequest.Accept encode(PeerRequest.Accept accept, @Nullable Cell parent) {
         if (accept.isBlind()
                 || !(parent instanceof Cell.Live base && isLargeEnough(base))
-                || !(accept.cell() instanceof Cell.Live cell && isLargeEnough(cell))
-                || ring.version() < ClusterVersion.V6) {
+                || !(accept.cell() instanceof Cell.Live cell && isLargeEnough(cell))) {
             return accept;
         }
         byte[] target = cell.value().storedBytes();

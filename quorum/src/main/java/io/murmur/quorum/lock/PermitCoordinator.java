@@ -89,9 +89,8 @@ public final class PermitCoordinator {
                         ? polling(key, acquire, caller)
                         : caller);
         // The other operations are idempotent, so their retries need no deduplication.
-        IdempotencyKey origin = operation instanceof TakePermits || operation instanceof SetRate
-                ? context.times().markRetryIfDelayed(request.origin())
-                : null;
+        IdempotencyKey origin =
+                operation instanceof TakePermits || operation instanceof SetRate ? request.origin() : null;
         Execution execution = new Execution(operation, trace);
         atomics.update(trace, plan, Consistency.SERIAL, execution, execution, origin);
     }

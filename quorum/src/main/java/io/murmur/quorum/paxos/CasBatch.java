@@ -99,11 +99,7 @@ final class CasBatch {
                 case EarlierAttempts.Unknown ignored ->
                     queue.fail(
                             call,
-                            call.hasLegacyId()
-                                            || call.isPossiblyApplied()
-                                            || doubts.calls().contains(call)
-                                    ? unknown
-                                    : needsHigherId());
+                            call.isPossiblyApplied() || doubts.calls().contains(call) ? unknown : needsHigherId());
             }
         }
     }

@@ -141,16 +141,6 @@ public final class CasCall<R> {
         return nowNanos - trace.deadlineNanos() >= 0 || !mayStart(times, nowNanos);
     }
 
-    /** Returns whether the id is that of a client of release 0.2.0, whose retries can only be guessed from the time. */
-    boolean hasLegacyId() {
-        return origin != null && !origin.hasClientId();
-    }
-
-    /** Returns whether the operation may run only if the replicas prove that no other attempt has taken effect. */
-    boolean needsProof() {
-        return isPossibleRetry() || !hasLegacyId();
-    }
-
     /** Prepares a write for being forwarded, and returns its id. */
     IdempotencyKey forward(HybridClock clock, long nowNanos) {
         IdempotencyKey sent =
@@ -195,7 +185,7 @@ public final class CasCall<R> {
         return origin;
     }
 
-    /** Marks the operation as a possible retry, so that replicas check whether it has already been applied. */
+    /** Marks the operation as a possible retry; see {@link #isPossibleRetry}. */
     void markPossibleRetry() {
         if (origin != null && !origin.isRetry()) {
             origin = origin.asRetry();

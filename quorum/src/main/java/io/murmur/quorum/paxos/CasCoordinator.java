@@ -104,13 +104,7 @@ public final class CasCoordinator {
                 plan,
                 writeTimeoutNanos,
                 operation);
-        update(
-                trace,
-                plan,
-                level,
-                change,
-                operation.newCallback(trace, context.counters(), requester),
-                context.times().markRetryIfDelayed(origin));
+        update(trace, plan, level, change, operation.newCallback(trace, context.counters(), requester), origin);
     }
 
     /** Runs a client's atomic operation. */
@@ -152,7 +146,7 @@ public final class CasCoordinator {
                         trace.end(new Failed(failure));
                     }
                 },
-                context.times().markRetryIfDelayed(request.origin()));
+                request.origin());
     }
 
     /** Runs an operation that another coordinator has forwarded, and replies to that node. */

@@ -12,10 +12,8 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
 import io.murmur.quorum.call.BatchedWrite;
@@ -289,7 +287,6 @@ final class CasProposer implements PendingOperation {
         if (doubts.isEmpty() && (tryForward(oldest, isContended) || (isContended && tryYield()))) {
             return;
         }
-        queue.markDelayedAsRetries(now);
         queue.onRoundStart();
         PreparedBallot prepared = shared.preparedBallots().take(key, plan.epoch(), level);
         boolean maySkipPrepare = doubts.isEmpty() && !queue.hasPossibleRetry();
@@ -353,10 +350,8 @@ final class CasProposer implements PendingOperation {
                 trace.timedOut(Action.PREPARE);
                 restart(Reason.REPLACEMENT);
             });
-            List<IdempotencyKey> searched = queue.ids().stream()
-                    .limit(PeerRequest.MAX_OPERATIONS)
-                    .map(operation -> new IdempotencyKey(operation, round.startedNanos(), true))
-                    .toList();
+            List<Version> searched =
+                    queue.ids().stream().limit(PeerRequest.MAX_OPERATIONS).toList();
             round.prepareNear(
                     trace, new PeerRequest.Prepare(id, plan.epoch(), deadlineNanos, key, ballot, null, searched, null));
         }
@@ -383,7 +378,6 @@ final class CasProposer implements PendingOperation {
         int bytes = key.bytes().length + proposal.bytes();
         if (queue.size() == 1
                 && near == plan.self()
-                && plan.ring().version() >= ClusterVersion.V6
                 && plan.isWithinLocalRegion()
                 && !trace.needsAllSteps()
                 && shared.batches().canAdd(plan, level, bytes)
@@ -707,12 +701,12 @@ final class CasProposer implements PendingOperation {
         if (!tryStart(new Preparing(round, isFollowUp))) {
             return;
         }
-        List<IdempotencyKey> searched = queue.originsToCheck(doubts.calls());
+        List<Version> searched = queue.idsToCheck(doubts.calls());
         Version since = recordsSince;
         for (Version inDoubt : doubts.versions()) {
             since = since == null || since.isAfter(inDoubt) ? inDoubt : since;
-            if (plan.ring().version() >= ClusterVersion.V6 && searched.size() < PeerRequest.MAX_OPERATIONS) {
-                searched.add(new IdempotencyKey(inDoubt, round.startedNanos(), true));
+            if (searched.size() < PeerRequest.MAX_OPERATIONS) {
+                searched.add(inDoubt);
             }
         }
         send(round, new PeerRequest.Prepare(id, plan.epoch(), deadlineNanos, key, ballot, since, searched, priority));
@@ -776,17 +770,12 @@ final class CasProposer implements PendingOperation {
     /** Applies the queued operations once a majority has promised, and starts the accept phase if needed. */
     private void onPromised(Preparing preparing, boolean areTagsValid) {
         CasRound round = preparing.round();
-        long now = context.now();
-        if (expireOverdue(now)) {
+        if (expireOverdue(context.now())) {
             return;
         }
         Cell current = round.promised().newest();
         if (current != null && !ballot.isAfter(current.version())) {
             onPreempted(round, current.version());
-            return;
-        }
-        if (queue.markDelayedAsRetries(now) || queue.markKnownAsRetries(round.promised(), current)) {
-            start();
             return;
         }
         CasBatch batch = new CasBatch(context, queue, current, ballot);

@@ -4,13 +4,11 @@ import com.google.common.collect.Iterables;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
-import io.murmur.model.Cell;
 import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
-import io.murmur.quorum.call.CallTimes;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.quorum.replica.OperationIds;
 import java.util.ArrayDeque;
@@ -158,46 +156,6 @@ final class CasQueue {
         return latest;
     }
 
-    /**
-     * Marks operations with legacy ids as possible retries once they have waited long enough for their clients to retry
-     * elsewhere.
-     *
-     * @return whether any operation was newly marked
-     */
-    boolean markDelayedAsRetries(long now) {
-        boolean isAnyNew = false;
-        for (CasCall<?> call : waiting) {
-            if (call.hasLegacyId()
-                    && !call.isPossibleRetry()
-                    && now - call.trace().startedNanos() > CallTimes.MIN_CLIENT_RETRY_NANOS) {
-                call.markPossibleRetry();
-                isAnyNew = true;
-            }
-        }
-        return isAnyNew;
-    }
-
-    /**
-     * Marks first attempts with legacy ids as possible retries if a replica already knows their id. Such an attempt
-     * arrived after its own retry, so all replicas must search for it.
-     *
-     * @return whether any operation was newly marked
-     */
-    boolean markKnownAsRetries(PrepareResponses promised, @Nullable Cell current) {
-        boolean isAny = false;
-        for (CasCall<?> call : waiting) {
-            IdempotencyKey origin = call.origin();
-            if (origin != null
-                    && !call.needsProof()
-                    && promised.isMentioned(origin.version())
-                    && (current == null || promised.recordedResult(current, origin.version()) == null)) {
-                call.markPossibleRetry();
-                isAny = true;
-            }
-        }
-        return isAny;
-    }
-
     /** Returns whether any operation may have been applied by an earlier attempt. */
     boolean hasPossibleRetry() {
         return Iterables.any(waiting, CasCall::isPossibleRetry);
@@ -209,18 +167,18 @@ final class CasQueue {
      *
      * @param inDoubt operations with an unknown outcome, which are treated as retries
      */
-    List<IdempotencyKey> originsToCheck(Set<CasCall<?>> inDoubt) {
+    List<Version> idsToCheck(Set<CasCall<?>> inDoubt) {
         inDoubt.forEach(CasCall::markPossibleRetry);
         checkedForDuplicates = new HashSet<>();
-        List<IdempotencyKey> originsToCheck = new ArrayList<>();
+        List<Version> ids = new ArrayList<>();
         for (CasCall<?> call : waiting) {
             IdempotencyKey origin = call.origin();
-            if (origin != null && originsToCheck.size() < PeerRequest.MAX_OPERATIONS) {
-                originsToCheck.add(new IdempotencyKey(origin.version(), origin.sinceNanos(), call.needsProof()));
+            if (origin != null && ids.size() < PeerRequest.MAX_OPERATIONS) {
+                ids.add(origin.version());
                 checkedForDuplicates.add(call);
             }
         }
-        return originsToCheck;
+        return ids;
     }
 
     /** Returns the ids of the operations. */

@@ -1,6 +1,5 @@
 package io.murmur.quorum.paxos;
 
-import com.google.common.collect.Iterables;
 import io.murmur.cluster.Timers.Timer;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerReply;
@@ -10,7 +9,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.BatchMasks;
@@ -128,8 +126,7 @@ final class CasRound {
     /** Returns whether the replicas were asked to search for this id. */
     boolean hasSearchedFor(Version id) {
         return request instanceof PeerRequest.Prepare prepare
-                && Iterables.any(
-                        prepare.operations(), operation -> operation.version().equals(id));
+                && prepare.operations().contains(id);
     }
 
     /** Returns whether no cell from this version on can have been accepted under an earlier ring. */
@@ -171,7 +168,7 @@ final class CasRound {
     /** Sends this round's request to the live acceptors other than the near replica. */
     void sendToPeers(TraceRecorder trace, PeerRequest sent) {
         request = sent;
-        remoteRequest = sent instanceof PeerRequest.Accept accept ? Deltas.encode(accept, parent, plan.ring()) : sent;
+        remoteRequest = sent instanceof PeerRequest.Accept accept ? Deltas.encode(accept, parent) : sent;
         contacted = alive & ~near;
         for (int left = contacted; left != 0; left &= left - 1) {
             send(trace, Integer.numberOfTrailingZeros(left), false);
@@ -199,9 +196,7 @@ final class CasRound {
      * the cells. Returns whether a reply is outstanding.
      */
     boolean askFormerReplicas() {
-        if (formerReplicas == null
-                && request instanceof PeerRequest.Prepare prepare
-                && plan.ring().version() >= ClusterVersion.V6) {
+        if (formerReplicas == null && request instanceof PeerRequest.Prepare prepare) {
             PeerRequest query = new PeerRequest.Prepare(
                     prepare.id(),
                     prepare.epoch(),

@@ -36,7 +36,7 @@ sealed interface EarlierAttempts {
         if (recorded != null) {
             return new Found(recorded);
         }
-        if (!call.needsProof() || promised.isProvenNotApplied(current, id)) {
+        if (promised.isProvenNotApplied(current, id)) {
             return new None();
         }
         BlindWrite write = call.write();

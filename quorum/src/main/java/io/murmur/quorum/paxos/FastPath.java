@@ -7,7 +7,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import org.jspecify.annotations.Nullable;
@@ -84,14 +83,12 @@ final class FastPath {
         isTried = true;
         ReadOutcome.Found local = null;
         if (plan.self() >= 0) {
-            local = isBlind(plan) ? basisOfWrite() : context.replica().readFromMemory(key, true);
+            local = queue.hasOnlyWrites() ? basisOfWrite() : context.replica().readFromMemory(key, true);
         }
         if (local == null) {
             // A read runs through Paxos because the replicas disagree, so a confirmation would probably fail.
             int near = queue.all().getFirst().isRead() ? -1 : context.plans().nearReplica(plan);
-            return near >= 0 && plan.size() > 1 && plan.ring().version() >= ClusterVersion.V6
-                    ? new PrepareNear(near)
-                    : new Prepare();
+            return near >= 0 && plan.size() > 1 ? new PrepareNear(near) : new Prepare();
         }
         Cell cell = local.cell();
         if (!includesNone(cell)) {
@@ -116,7 +113,7 @@ final class FastPath {
         Cell cell = promise.cell();
         // The near replica stores each cell last, so without a prepared ballot a busy key would wait for two fsyncs.
         boolean isBusy = cell != null
-                && !isBlind(plan)
+                && !queue.hasOnlyWrites()
                 && cell.version().node().equals(ballot.node())
                 && ballot.wallMillis() - cell.version().wallMillis() < MAX_BUSY_AGE_MILLIS;
         Step step = stepFrom(plan, cell, ballot, isFollowUp || isBusy);
@@ -128,7 +125,7 @@ final class FastPath {
 
     /** Applies the operations. The caller may confirm only a settled cell, and propose only under a promised ballot. */
     private Step stepFrom(ReplicaPlan plan, @Nullable Cell cell, Version ballot, boolean isFollowUp) {
-        if (!isBlind(plan) && Cell.expiresBetween(cell, context.wallMillis(), ballot.wallMillis())) {
+        if (!queue.hasOnlyWrites() && Cell.expiresBetween(cell, context.wallMillis(), ballot.wallMillis())) {
             // Peers would conclude from the ballot that the operations have seen the value as expired.
             return new Prepare();
         }
@@ -137,16 +134,12 @@ final class FastPath {
             return new Prepare();
         }
         if (!batch.isChanged()) {
-            return !isBlind(plan) && plan.size() > 1 && canConfirm(batch) ? new Confirm(batch) : new Prepare();
+            return !queue.hasOnlyWrites() && plan.size() > 1 && canConfirm(batch) ? new Confirm(batch) : new Prepare();
         }
         Digest basis = cell == null ? Digest.ABSENT : Digest.of(cell);
         // A sole replica is a majority. With more, a majority normally knows the link of any stored cell.
         return new Accept(
                 batch.propose(version -> null, plan.size() == 1 ? null : basis, isFollowUp || queue.size() > 1));
-    }
-
-    private boolean isBlind(ReplicaPlan plan) {
-        return queue.hasOnlyWrites() && plan.ring().version() >= ClusterVersion.V6;
     }
 
     /** Returns whether this node's records prove that a cell includes none of the operations. */

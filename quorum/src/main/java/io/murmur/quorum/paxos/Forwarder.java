@@ -60,7 +60,6 @@ final class Forwarder implements PeerCalls.ReplyHandler {
         return !call.trace().needsAllSteps()
                 && (call.isRead()
                         || (call.write() != null
-                                && !call.hasLegacyId()
                                 && !call.isPossiblyApplied()
                                 && (call.isRetryable()
                                         || context.now() - call.trace().startedNanos() < maxAgeNanos(context) / 2)));

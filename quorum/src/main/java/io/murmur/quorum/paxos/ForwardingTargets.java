@@ -2,7 +2,6 @@ package io.murmur.quorum.paxos;
 
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.replica.OperationIds;
@@ -32,7 +31,6 @@ final class ForwardingTargets {
         }
         if (candidates == 0
                 || !level.equals(Consistency.SERIAL)
-                || plan.ring().version() < ClusterVersion.V6
                 || hasRingChangedRecently()
                 || !context.plans().isAvailable(plan, level)) {
             return null;

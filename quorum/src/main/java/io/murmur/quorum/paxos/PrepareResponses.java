@@ -145,14 +145,6 @@ final class PrepareResponses {
         return recorded;
     }
 
-    /** Returns whether any replica reported the operation as applied or as possibly applied. */
-    boolean isMentioned(Version operationId) {
-        return promises.stream()
-                .anyMatch(promised -> promised.forgotten().contains(operationId)
-                        || promised.applied().stream()
-                                .anyMatch(done -> done.name().equals(operationId)));
-    }
-
     /**
      * Returns whether the promises prove that an operation has not taken effect, neither in {@code current} nor in a
      * cell that a plain write replaced.

@@ -7,7 +7,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.paxos.CasCall.Applied;
 import io.murmur.quorum.plan.ReplicaPlan;
 import java.util.List;
@@ -54,8 +53,6 @@ record Proposal(
     }
 
     PeerRequest.Accept request(long id, ReplicaPlan plan, long deadlineNanos, Key key) {
-        boolean isCompact = plan.ring().version() >= ClusterVersion.V6;
-        return new PeerRequest.Accept(
-                id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis, isBlind() && isCompact, isCompact);
+        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, ancestry, next, basis, isBlind());
     }
 }

@@ -7,7 +7,6 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.timing.WaitCause;
 import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Trace.Action;
 import io.murmur.protocol.Trace.Reason;
@@ -414,8 +413,7 @@ final class PendingRead implements PendingOperation, HedgedRead.Read {
      */
     private void findSettledCopies(int settled) {
         int remaining = plan.all() & ~failed & ~responses.all();
-        if (!rule.isMetBy(settled | remaining, plan)
-                || context.environment().ring().current().version() < ClusterVersion.V6) {
+        if (!rule.isMetBy(settled | remaining, plan)) {
             readThroughPaxos();
         } else if (paxosFallback == null) {
             Duration delay = Duration.ofNanos(context.plans().hedgeDelayNanos(plan, remaining));

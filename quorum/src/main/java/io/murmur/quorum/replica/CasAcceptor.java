@@ -1,7 +1,6 @@
 package io.murmur.quorum.replica;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import io.murmur.cluster.HeapShare;
 import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Storage;
@@ -19,8 +18,6 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
 import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.common.QuorumSettings;
 import java.util.Arrays;
 import java.util.Collections;
@@ -30,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A cell is <i>settled</i> on this replica if no higher ballot had been promised when it was written, so every
  * proposer with a higher ballot sees this cell or a newer one. A cell that arrives below a promise is still stored, so
  * that replicas converge. However, the proposer has not seen it, so it does not count towards any quorum. It is stored
- * with the {@link Cell#isUnsettled} flag. For clears and pages, and before cluster version 6, the promise records the
- * highest such version instead.
+ * with the {@link Cell#isUnsettled} flag. For clears and pages, the promise records the highest such version instead.
  *
  * <p>Promises are in memory, and are retired once the key holds a cell at least as high as the ballot. Promises lost to
  * a restart or to eviction are covered by each slot's <i>floor</i>: a timestamp up to which every ballot counts as
@@ -61,7 +56,6 @@ public final class CasAcceptor {
 
     private final HybridClock clock;
     private final Storage storage;
-    private final IntSupplier clusterVersion;
     private final long initialFloor;
     private final long maxBytes;
     /** The floor of each slot; null while all slots have the initial floor. */
@@ -100,8 +94,6 @@ public final class CasAcceptor {
         private final long requestId;
 
         private final @Nullable Version unsettled;
-        /** Whether the ballot was promised in advance, as part of an accept request. */
-        private final boolean isPromisedAhead;
 
         /** The slot's eviction count at the first of this key's consecutive promises. */
         private final int evictionsBefore;
@@ -116,7 +108,6 @@ public final class CasAcceptor {
                 Version ballot,
                 long requestId,
                 @Nullable Version unsettled,
-                boolean isPromisedAhead,
                 int evictionsBefore,
                 long firstBallotMillis) {
             this.firstBallotMillis = firstBallotMillis;
@@ -124,7 +115,6 @@ public final class CasAcceptor {
             this.ballot = ballot;
             this.requestId = requestId;
             this.unsettled = unsettled;
-            this.isPromisedAhead = isPromisedAhead;
         }
 
         /** Returns whether {@code version} is below the ballot and above all unsettled versions recorded so far. */
@@ -133,7 +123,7 @@ public final class CasAcceptor {
         }
 
         private Promise withUnsettled(Version missed) {
-            return new Promise(ballot, requestId, missed, isPromisedAhead, evictionsBefore, firstBallotMillis);
+            return new Promise(ballot, requestId, missed, evictionsBefore, firstBallotMillis);
         }
     }
 
@@ -144,16 +134,10 @@ public final class CasAcceptor {
      * @param greatestPromise the highest ballot timestamp that may have been promised before this node started
      */
     CasAcceptor(
-            QuorumSettings settings,
-            HybridClock clock,
-            Storage storage,
-            IntSupplier clusterVersion,
-            long greatestTimestamp,
-            long greatestPromise) {
+            QuorumSettings settings, HybridClock clock, Storage storage, long greatestTimestamp, long greatestPromise) {
         this.latest = new SlotMaximums(greatestTimestamp);
         this.clock = clock;
         this.storage = storage;
-        this.clusterVersion = clusterVersion;
         this.initialFloor = greatestPromise;
         this.highestPromise = greatestPromise;
         this.maxBytes = settings.bytes(HeapShare.PROMISES);
@@ -239,7 +223,7 @@ public final class CasAcceptor {
         if (promise != null && promise.ballot.equals(ballot)) {
             return promise.requestId == requestId ? null : ballot;
         }
-        promise(key, ballot, requestId, false);
+        promise(key, ballot, requestId);
         return null;
     }
 
@@ -258,24 +242,19 @@ public final class CasAcceptor {
             return isDuplicate && conflicting.equals(next) ? null : conflicting;
         }
         if (next != null) {
-            promise(key, next, requestId, true);
+            promise(key, next, requestId);
         }
         return null;
     }
 
-    private void promise(Key key, Version ballot, long requestId, boolean isPromisedAhead) {
+    private void promise(Key key, Version ballot, long requestId) {
         Promise previous = promises.get(key);
         Version before = previous == null ? null : previous.ballot;
         Invariants.check(before == null || ballot.isAfter(before), "a promise went back from %s to %s", before, ballot);
         Promise promise = previous == null
-                ? new Promise(ballot, requestId, null, isPromisedAhead, evictionsIn(key.slot()), ballot.wallMillis())
+                ? new Promise(ballot, requestId, null, evictionsIn(key.slot()), ballot.wallMillis())
                 : new Promise(
-                        ballot,
-                        requestId,
-                        previous.unsettled,
-                        isPromisedAhead,
-                        previous.evictionsBefore,
-                        previous.firstBallotMillis);
+                        ballot, requestId, previous.unsettled, previous.evictionsBefore, previous.firstBallotMillis);
         promise.isFirst = previous == null;
         promises.putLast(key, promise);
         bytes += previous == null ? key.bytes().length : 0;
@@ -352,8 +331,8 @@ public final class CasAcceptor {
      * Returns whether a key's unsettled cells are flagged. A page never changes, so any copy is correct. A flag on a
      * range tombstone would make the read of every key that it covers a write.
      */
-    private boolean usesUnsettledFlag(Key key) {
-        return !RangeTombstone.isKey(key) && !SystemCache.isPage(key) && clusterVersion.getAsInt() >= ClusterVersion.V6;
+    private static boolean usesUnsettledFlag(Key key) {
+        return !RangeTombstone.isKey(key) && !SystemCache.isPage(key);
     }
 
     /** Records a write in the promises whose proposers may miss it. */
@@ -462,25 +441,6 @@ public final class CasAcceptor {
         return List.copyOf(known.values());
     }
 
-    /** Returns whether a ballot was promised as part of an accept request, without a check for duplicate operations. */
-    boolean isPromisedAhead(Key key, Version ballot) {
-        Promise promise = promises.get(key);
-        return promise != null && promise.isPromisedAhead && promise.ballot.equals(ballot);
-    }
-
-    /**
-     * Returns whether a proposal contains an operation that another known proposal contains. Only the coordinators of
-     * release 0.2.0 rely on this, because they do not search the ancestry before they skip the prepare phase.
-     */
-    boolean repeatsOperation(Key key, ProposalRecord link) {
-        List<Version> ids = Lists.transform(link.operations(), PeerReply.AppliedOperation::name);
-        return !ids.isEmpty()
-                && Iterables.any(
-                        proposalsFor(key, ids).values(),
-                        other -> !other.version().equals(link.version())
-                                && Iterables.any(ids, id -> OperationIds.find(id, other) != null));
-    }
-
     /** Returns the known proposals of a key that can include any of these operations. */
     private Map<Version, ProposalRecord> proposalsFor(Key key, List<Version> ids) {
         return proposalHistory.since(key, OperationIds.lowestBallot(Collections.min(ids)), MAX_SEARCHED_LINKS);
@@ -516,19 +476,15 @@ public final class CasAcceptor {
     void findOperations(
             Key key,
             Version cell,
-            List<IdempotencyKey> operations,
+            List<Version> operations,
             List<PeerReply.AppliedOperation> done,
             List<Version> forgotten) {
         if (operations.isEmpty()) {
             return;
         }
-        Map<Version, ProposalRecord> known = proposalsFor(key, Lists.transform(operations, IdempotencyKey::version));
-        for (IdempotencyKey operation : operations) {
-            Version id = operation.version();
-            // A client of release 0.2.0 cannot take a higher id, so its first attempt must not fail on a missing link.
-            if (operation.isRetry() || Iterables.any(known.values(), link -> OperationIds.find(id, link) != null)) {
-                findOperation(key, cell, id, known, done, forgotten);
-            }
+        Map<Version, ProposalRecord> known = proposalsFor(key, operations);
+        for (Version id : operations) {
+            findOperation(key, cell, id, known, done, forgotten);
         }
     }
 

@@ -23,9 +23,6 @@ public final class DigestComparison {
     private final NodeId coordinator;
     private final @Nullable LastChanges changes;
 
-    /** Replies to send after the bit mask, because a coordinator of release 0.2 only awaits them from then on. */
-    private final List<PeerReply> deferredReplies = new ArrayList<>();
-
     /** The read being served; null once the bit mask has been sent. */
     private CompareDigests.@Nullable Read currentRead;
 
@@ -91,23 +88,17 @@ public final class DigestComparison {
                             localReads & ~same,
                             changes == null ? null : changes.timesOf(sameKeys)));
         }
-        deferredReplies.forEach(reply -> network.send(coordinator, reply));
-    }
-
-    private PeerReply withTime(Key key, PeerReply reply) {
-        return changes == null ? reply : changes.addTo(reply, key);
     }
 
     private void onReply(Key key, PeerReply reply) {
-        if (currentRead == null) {
-            network.send(coordinator, withTime(key, reply));
-        } else if (reply instanceof PeerReply.DigestReply found
+        if (currentRead != null
+                && reply instanceof PeerReply.DigestReply found
                 && found.id() == currentRead.id()
                 && currentRead.expected().equals(found.digest())
                 && found.settledState() != PeerReply.SettledState.UNSETTLED) {
             isSame = true;
         } else {
-            deferredReplies.add(withTime(key, reply));
+            network.send(coordinator, changes == null ? reply : changes.addTo(reply, key));
         }
     }
 }

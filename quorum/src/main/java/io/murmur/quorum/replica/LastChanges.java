@@ -1,14 +1,12 @@
 package io.murmur.quorum.replica;
 
 import io.murmur.cluster.CellObserver;
-import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
-import io.murmur.model.ring.ClusterVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,12 +26,10 @@ public final class LastChanges implements CellObserver {
     private final long[] nanosByHash = new long[1 << INDEX_BITS];
     private final long[] nanosByRange = new long[Slots.COUNT / SLOTS_PER_RANGE];
     private final Supplier<Uptime> uptime;
-    private final RingSource ring;
 
     /** Creates a table, which must observe the storage before it changes. */
-    public LastChanges(Supplier<Uptime> uptime, RingSource ring) {
+    public LastChanges(Supplier<Uptime> uptime) {
         this.uptime = uptime;
-        this.ring = ring;
     }
 
     @Override
@@ -72,12 +68,8 @@ public final class LastChanges implements CellObserver {
                 Math.min(nanosByHash[firstIndex(key)], nanosByHash[secondIndex(key)]));
     }
 
-    /** Returns the change times of keys that have been read, or null if the cluster version has no such field. */
-    @Nullable
+    /** Returns the change times of keys that have been read. */
     ChangeTimes timesOf(List<Key> keys) {
-        if (ring.current().version() < ClusterVersion.V6) {
-            return null;
-        }
         List<Long> nanos = new ArrayList<>(keys.size());
         keys.forEach(key -> nanos.add(nanosOf(key)));
         return new ChangeTimes(uptime.get(), nanos);

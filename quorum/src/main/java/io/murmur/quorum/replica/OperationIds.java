@@ -24,9 +24,7 @@ public final class OperationIds {
     /** Returns the origin of a put or delete with a version that no other client uses. */
     public static IdempotencyKey ofWrite(IdempotencyKey origin) {
         Version id = new Version(origin.version().timestamp(), new NodeId(origin.clientId(), WRITE_MARKER));
-        return origin.hasClientId()
-                ? new IdempotencyKey(id, origin.sinceNanos(), origin.isRetry(), origin.clientId())
-                : origin;
+        return new IdempotencyKey(id, origin.sinceNanos(), origin.isRetry(), origin.clientId());
     }
 
     /**

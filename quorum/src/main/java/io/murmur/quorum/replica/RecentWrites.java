@@ -12,12 +12,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -38,7 +36,7 @@ final class RecentWrites {
 
     static final int MIN_CAPACITY = 1 << 10;
     static final int MAX_CAPACITY = 1 << 17;
-    static final int MAX_RESTAMPED = 1 << 13;
+    static final int MAX_OVERTAKEN = 1 << 13;
 
     /** Target retention time. By default, no client retries a write for much longer. */
     private static final long RETENTION_NANOS = Duration.ofSeconds(4).toNanos();
@@ -69,28 +67,19 @@ final class RecentWrites {
     record Arrivals(Set<CellId> plainWrites, Set<CellId> others, Set<CellId> counted, Set<CellId> settled) {}
 
     /** The history of a write that meets a newer cell. */
-    sealed interface WriteStatus {
+    enum WriteStatus {
         /** The write was acknowledged earlier, or would have been had it arrived when it started. */
-        record Acknowledged() implements WriteStatus {}
-
-        /** An earlier attempt was restamped with this version. */
-        record Restamped(Version version) implements WriteStatus {}
-
+        ACKNOWLEDGED,
         /** The newer cell takes precedence, so the write cannot be acknowledged. */
-        record Superseded() implements WriteStatus {}
-
+        SUPERSEDED,
         /** The recorded history is insufficient to decide. */
-        record Unknown() implements WriteStatus {}
+        UNKNOWN
     }
 
-    private static final WriteStatus ACKNOWLEDGED = new WriteStatus.Acknowledged();
-    private static final WriteStatus SUPERSEDED = new WriteStatus.Superseded();
-    private static final WriteStatus UNKNOWN = new WriteStatus.Unknown();
-
     /** Identifies a write without retaining its key, which may be long. */
-    private record WriteId(long keyHash, Version origin) {
-        WriteId(Key key, Version origin) {
-            this(KeyHash.of(key), origin);
+    private record WriteId(long keyHash, Version version) {
+        WriteId(Key key, Version version) {
+            this(KeyHash.of(key), version);
         }
     }
 
@@ -116,12 +105,10 @@ final class RecentWrites {
 
     private long sinceNanos;
 
-    /** The versions that coordinators gave to writes without a client id. */
-    private final Map<WriteId, Version> restamped = new LinkedHashMap<>();
     /** Writes that were acknowledged without being stored, because a concurrent write overtook them. */
-    private final Set<WriteId> overtaken = new LinkedHashSet<>();
+    private final SequencedSet<WriteId> overtaken = new LinkedHashSet<>();
     /** Overtaken writes that were retries; see {@link #RETRY}. */
-    private final Set<WriteId> overtakenRetries = new LinkedHashSet<>();
+    private final SequencedSet<WriteId> overtakenRetries = new LinkedHashSet<>();
 
     /** The {@linkplain #track tracked} writes, from the oldest one whose outcome the storage has not reported yet. */
     private final Queue<TrackedWrite> unfinished = new ArrayDeque<>();
@@ -153,9 +140,6 @@ final class RecentWrites {
                 version,
                 STORED | (isSettled ? 0 : UNSETTLED) | (origin == null ? 0 : PLAIN) | retryFlag,
                 arrivedNanos);
-        if (origin != null && !origin.version().equals(version)) {
-            recordRestamped(new WriteId(key, origin.version()), version);
-        }
     }
 
     /**
@@ -260,32 +244,17 @@ final class RecentWrites {
         }
     }
 
-    private void recordRestamped(WriteId write, Version version) {
-        restamped.remove(write);
-        restamped.put(write, version);
-        evictOldest(restamped.keySet());
-    }
-
     /**
      * Records that a write counts as applied and immediately overwritten by a concurrent write. A delayed attempt of
      * the same write has no accurate start time, and would otherwise get a different reply.
      */
     private WriteStatus overtaken(Key key, Version version, IdempotencyKey origin) {
-        Set<WriteId> writes = origin.isRetry() ? overtakenRetries : overtaken;
+        SequencedSet<WriteId> writes = origin.isRetry() ? overtakenRetries : overtaken;
         writes.add(new WriteId(key, version));
-        evictOldest(writes);
-        if (!origin.version().equals(version)) {
-            recordRestamped(new WriteId(key, origin.version()), version);
+        if (writes.size() > MAX_OVERTAKEN) {
+            writes.removeFirst();
         }
-        return ACKNOWLEDGED;
-    }
-
-    private static void evictOldest(Set<WriteId> ids) {
-        if (ids.size() > MAX_RESTAMPED) {
-            Iterator<WriteId> oldest = ids.iterator();
-            oldest.next();
-            oldest.remove();
-        }
+        return WriteStatus.ACKNOWLEDGED;
     }
 
     private void add(Key key, Version version, int flags, long arrivedNanos) {
@@ -397,15 +366,9 @@ final class RecentWrites {
      *     acknowledgement counts
      */
     WriteStatus statusOf(Key key, Version version, IdempotencyKey origin, boolean mayBeUnsettled) {
-        Version newVersion = origin.isRetry() && !origin.hasClientId() && !restamped.isEmpty()
-                ? restamped.get(new WriteId(key, origin.version()))
-                : null;
-        if (newVersion != null && newVersion.isAfter(version)) {
-            return new WriteStatus.Restamped(newVersion);
-        }
         WriteId write = new WriteId(key, version);
         if (overtakenRetries.contains(write) || (origin.isRetry() && overtaken.contains(write))) {
-            return ACKNOWLEDGED;
+            return WriteStatus.ACKNOWLEDGED;
         }
         long fingerprint = fingerprint(key);
         boolean isOvertaken = false;
@@ -422,7 +385,7 @@ final class RecentWrites {
             boolean wasStored = (time & STORED) != 0;
             // Without a retry, an equal version is a different write: a node's clock went back across a restart.
             if (wasStored && (origin.isRetry() || (time & RETRY) != 0) && hasVersion(at, version)) {
-                return (time & UNSETTLED) == 0 ? ACKNOWLEDGED : SUPERSEDED;
+                return (time & UNSETTLED) == 0 ? WriteStatus.ACKNOWLEDGED : WriteStatus.SUPERSEDED;
             }
             if (Long.compareUnsigned(timestamps[at], version.timestamp()) >= 0) {
                 // The last match of this backward search is the write's direct successor, which overwrote it.
@@ -444,7 +407,7 @@ final class RecentWrites {
     }
 
     private static WriteStatus supersededOrUnknown(boolean isKnown, IdempotencyKey origin) {
-        return isKnown || !origin.isRetry() ? SUPERSEDED : UNKNOWN;
+        return isKnown || !origin.isRetry() ? WriteStatus.SUPERSEDED : WriteStatus.UNKNOWN;
     }
 
     /**

@@ -27,7 +27,6 @@ import io.murmur.model.NodeId;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.Transition;
 import io.murmur.protocol.Failure;
@@ -100,8 +99,7 @@ public final class Replica {
         this.parked = new ParkedRequests(environment.timers(), counters, settings.bytes(HeapShare.PARKED_REQUESTS));
         this.decisionPause = new DecisionPause(storage, environment.timers(), this::serveParked);
         this.hybridClock = hybridClock;
-        this.acceptor = new CasAcceptor(
-                settings, hybridClock, storage, () -> ring.current().version(), greatestTimestamp, greatestPromise);
+        this.acceptor = new CasAcceptor(settings, hybridClock, storage, greatestTimestamp, greatestPromise);
         this.parents = new DeltaParents(this, acceptor);
         this.locks = new KeyLocks(environment, acceptor, this::serve);
         acceptor.retainPromisesWhile(locks::isLocked);
@@ -475,20 +473,20 @@ public final class Replica {
         if (since != null && prepare.ballot().isAfter(since) && since.timestamp() > forgotten) {
             acknowledged = acknowledgedCells(key, since, held, links);
         }
-        List<Version> retried = new ArrayList<>();
-        for (IdempotencyKey operation : prepare.operations()) {
-            if (operation.isRetry() && OperationIds.lowestBallot(operation.version()) > forgotten) {
-                retried.add(operation.version());
+        List<Version> ids = new ArrayList<>();
+        for (Version id : prepare.operations()) {
+            if (OperationIds.lowestBallot(id) > forgotten) {
+                ids.add(id);
             }
         }
-        if (retried.isEmpty()) {
+        if (ids.isEmpty()) {
             return acknowledged == null ? PeerReply.History.NONE : new PeerReply.History(null, List.of(), acknowledged);
         }
-        long sinceTimestamp = OperationIds.lowestBallot(Collections.min(retried));
+        long sinceTimestamp = OperationIds.lowestBallot(Collections.min(ids));
         RecentWrites.Arrivals arrivals = recentWrites.arrivals(key, rangeTombstoneOf(key), sinceTimestamp);
         KeyHistory history = new KeyHistory(
                 held == null ? null : held.version(), arrivals, acceptor.linksSince(key, sinceTimestamp));
-        return history.report(retried, prepare.ballot(), acknowledged);
+        return history.report(ids, prepare.ballot(), acknowledged);
     }
 
     /** Returns the evidence on the proposals from {@code since} on, or null if it does not fit in a message. */
@@ -538,7 +536,7 @@ public final class Replica {
      * proposal must not be sent until {@link #whenPromiseIsDurable}.
      */
     public boolean tryPromise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
-        if (locks.isLocked(key) || promise(key, proposal, requestId) != null) {
+        if (locks.isLocked(key) || promise(key, proposal.version(), requestId) != null) {
             return false;
         }
         // Once any peer stores the cell, a majority knows its link.
@@ -561,14 +559,9 @@ public final class Replica {
     }
 
     /** Promises a proposal's ballot in memory. Returns the conflicting version, or null on success. */
-    private @Nullable Version promise(Key key, PeerReply.ProposalRecord proposal, long requestId) {
-        acceptor.recordArrival(key, proposal.version());
-        Version conflicting = acceptor.prepare(key, proposal.version(), requestId);
-        return conflicting == null && repeatsOperation(key, proposal) ? proposal.version() : conflicting;
-    }
-
-    private boolean repeatsOperation(Key key, PeerReply.ProposalRecord proposal) {
-        return ring.current().version() < ClusterVersion.V6 && acceptor.repeatsOperation(key, proposal);
+    private @Nullable Version promise(Key key, Version ballot, long requestId) {
+        acceptor.recordArrival(key, ballot);
+        return acceptor.prepare(key, ballot, requestId);
     }
 
     private void onParentMissing(
@@ -599,7 +592,7 @@ public final class Replica {
             return;
         }
         hybridClock.observe(accept.cell().version());
-        Version conflicting = promise(accept.key(), accept.links().getFirst(), accept.id());
+        Version conflicting = promise(accept.key(), accept.cell().version(), accept.id());
         if (conflicting != null) {
             rejectProposal(accept, epoch, conflicting, reply);
             return;
@@ -681,9 +674,7 @@ public final class Replica {
         acceptor.recordArrival(key, highest);
         Version conflicting = acceptor.preemptingFence(key, accept.cell());
         if (conflicting == null) {
-            conflicting = repeatsOperation(key, accept.links().getFirst()) && acceptor.isPromisedAhead(key, version)
-                    ? version
-                    : acceptor.accept(key, version, accept.next(), accept.id());
+            conflicting = acceptor.accept(key, version, accept.next(), accept.id());
         }
         if (conflicting != null) {
             leases.onProposal(accept);
@@ -836,12 +827,9 @@ public final class Replica {
             return null;
         }
         return switch (recentWrites.statusOf(write.key(), write.cell().version(), origin, mayBeUnsettled)) {
-            case RecentWrites.WriteStatus.Acknowledged ignored -> new PeerReply.WriteReply(write.id(), epoch, null);
-            case RecentWrites.WriteStatus.Restamped restamped ->
-                new PeerReply.DuplicateWrite(write.id(), epoch, restamped.version());
-            case RecentWrites.WriteStatus.Unknown ignored -> new PeerReply.DuplicateWrite(write.id(), epoch, null);
-            case RecentWrites.WriteStatus.Superseded ignored ->
-                wasCleared(write, origin) ? new PeerReply.WriteReply(write.id(), epoch, null) : null;
+            case ACKNOWLEDGED -> new PeerReply.WriteReply(write.id(), epoch, null);
+            case UNKNOWN -> new PeerReply.DuplicateWrite(write.id(), epoch);
+            case SUPERSEDED -> wasCleared(write, origin) ? new PeerReply.WriteReply(write.id(), epoch, null) : null;
         };
     }
 
@@ -854,7 +842,7 @@ public final class Replica {
             return false;
         }
         return recentWrites.statusOf(rangeTombstoneOf(write.key()), write.cell().version(), origin, false)
-                instanceof RecentWrites.WriteStatus.Acknowledged;
+                == RecentWrites.WriteStatus.ACKNOWLEDGED;
     }
 
     private Key rangeTombstoneOf(Key key) {

@@ -11,7 +11,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
 import io.murmur.quorum.call.CallContext;
@@ -171,9 +170,7 @@ final class CommitPhase implements Phase {
 
         /** With several regions, a deletion can end a lease without resolving its intent. */
         private boolean hasLease(KeyState key) {
-            return intents.containsKey(key)
-                    && key.plan().isWithinLocalRegion()
-                    && key.plan().ring().version() >= ClusterVersion.V6;
+            return intents.containsKey(key) && key.plan().isWithinLocalRegion();
         }
     }
 
@@ -220,10 +217,7 @@ final class CommitPhase implements Phase {
     private void decide(DecisionRecords.Lease lease) {
         transaction.batch().setInDoubt(true);
         if (transaction.keys().size() > intents.size()) {
-            LockAction action = context.environment().ring().current().version() >= ClusterVersion.V6
-                    ? LockAction.UNLOCK_UNCHANGED_KEEPING_PROMISES
-                    : LockAction.UNLOCK_UNCHANGED;
-            transaction.participants().changeLocks(action);
+            transaction.participants().changeLocks(LockAction.UNLOCK_UNCHANGED_KEEPING_PROMISES);
         }
         coordinator.decisions().commit(lease, changes.keySet(), WaitRecorder.all(transaction.calls()), outcome -> {
             switch (outcome) {

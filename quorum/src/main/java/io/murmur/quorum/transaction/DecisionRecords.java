@@ -12,7 +12,6 @@ import io.murmur.model.KeyKind;
 import io.murmur.model.SystemCache;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumCounter;
 import java.time.Duration;
@@ -138,9 +137,7 @@ final class DecisionRecords {
      */
     void commit(Lease lease, Collection<Key> keys, WaitRecorder waits, Consumer<CasOutcome<Boolean>> callback) {
         Ring ring = coordinator.context().environment().ring().current();
-        Decision decision = ring.version() >= ClusterVersion.V6
-                ? Decision.commit(lease.transactionId(), ring.epoch(), keys)
-                : Decision.of(lease.transactionId(), true);
+        Decision decision = Decision.commit(lease.transactionId(), ring.epoch(), keys);
         decideOwn(lease, decision, waits, callback);
     }
 

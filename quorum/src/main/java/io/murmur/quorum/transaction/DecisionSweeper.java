@@ -10,7 +10,6 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.paxos.TransactionStep;
@@ -105,16 +104,13 @@ public final class DecisionSweeper {
 
     private void startPass() {
         Ring ring = context.environment().ring().current();
-        // A node of release 0.2.0 would commit at any age.
-        if (ring.version() >= ClusterVersion.V6) {
-            for (Lease lease : records.undeleted()) {
-                if (isOlder(lease.transactionId(), FREE_AGE)) {
-                    steps.add(() -> delete(lease));
-                }
+        for (Lease lease : records.undeleted()) {
+            if (isOlder(lease.transactionId(), FREE_AGE)) {
+                steps.add(() -> delete(lease));
             }
-            unreleased.forEach((lease, intents) -> steps.add(() -> release(lease, intents)));
-            scanLater(slotsToScan(ring), null);
         }
+        unreleased.forEach((lease, intents) -> steps.add(() -> release(lease, intents)));
+        scanLater(slotsToScan(ring), null);
         next();
     }
 

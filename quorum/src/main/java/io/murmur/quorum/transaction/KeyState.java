@@ -9,7 +9,6 @@ import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.plan.QuorumRule;
 import io.murmur.quorum.plan.ReplicaPlan;
@@ -175,9 +174,7 @@ final class KeyState {
     PeerRequest accept(long id, long deadlineNanos, Cell cell, @Nullable Version basis, @Nullable Version next) {
         List<PeerReply.ProposalRecord> links = List.of(new PeerReply.ProposalRecord(cell.version(), basis));
         Digest condition = near == 0 ? null : found == null ? Digest.ABSENT : Digest.of(found);
-        boolean isCompact = plan.ring().version() >= ClusterVersion.V6;
-        return new PeerRequest.Accept(
-                id, plan.epoch(), deadlineNanos, key, cell, links, next, condition, false, isCompact);
+        return new PeerRequest.Accept(id, plan.epoch(), deadlineNanos, key, cell, links, next, condition);
     }
 
     /** Returns the size of the last cell that this transaction has read or written. */

@@ -12,7 +12,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.common.QuorumCounter;
@@ -111,7 +110,6 @@ final class LockPhase {
         ReplicaPlan plan = key.plan();
         int near = context.plans().nearReplica(plan);
         if (near >= 0
-                && plan.ring().version() >= ClusterVersion.V6
                 && !plan.isJoint()
                 && plan.rule(plan.paxosLevel(transaction.level())).requiredInCurrentList() == 2) {
             key.useNearReplica(near);

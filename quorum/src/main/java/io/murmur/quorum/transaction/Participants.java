@@ -69,8 +69,7 @@ final class Participants {
      * @param parent the cell from which other nodes may receive a proposal as a delta, or null
      */
     int send(ReplicaPlan plan, int replicas, PeerRequest request, @Nullable Cell parent) {
-        PeerRequest remote =
-                request instanceof PeerRequest.Accept it ? Deltas.encode(it, parent, plan.ring()) : request;
+        PeerRequest remote = request instanceof PeerRequest.Accept it ? Deltas.encode(it, parent) : request;
         int bytes = request.key().bytes().length
                 + (request instanceof PeerRequest.Accept accept ? accept.cell().weightBytes() : 0);
         for (int left = replicas; left != 0; left &= left - 1) {

@@ -45,9 +45,8 @@ import org.jspecify.annotations.Nullable;
  * while a higher acknowledged version exists. The write is then <i>restamped</i> with a higher version, and sent again.
  * At majority levels, clocks therefore order only concurrent writes (invariants 2 and 6).
  *
- * <p>Only the party that retries a write may restamp it. A client with a client id gets {@link Failure.Superseded}. The
+ * <p>Only the party that retries a write may restamp it. A Java client gets {@link Failure.Superseded}. The
  * coordinator restamps a write that is never retried, such as a Redis command, and starts another round.
- * {@link LegacyRetries} describes the exception for older clients.
  *
  * <p>A replica with a newer cell counts as failed for its round. The next round starts when the level cannot be met
  * without it, or after a short delay, so most contended writes need only one round.
@@ -149,11 +148,6 @@ final class PendingWrite implements PendingOperation {
         this.round = new WriteRound(plan, call.content().of(origin.version()));
     }
 
-    /** Returns whether the client may retry this write with the same version. */
-    private boolean isRetryable() {
-        return call.clientOrigin() != null;
-    }
-
     @Override
     public TraceRecorder trace() {
         return trace;
@@ -204,7 +198,7 @@ final class PendingWrite implements PendingOperation {
         if (RangeTombstone.isKey(trace.key())) {
             return nowNanos - trace.startedNanos() <= MAX_CLEAR_DELAY_NANOS || call.mayStart(context, nowNanos);
         }
-        return isRetryable() || call.mayStart(context, nowNanos);
+        return origin.hasClientId() || call.mayStart(context, nowNanos);
     }
 
     /**
@@ -271,19 +265,15 @@ final class PendingWrite implements PendingOperation {
         } else if (doHintsCount() && round.isAnyHintStored()) {
             succeed(responses.counted() + 1, 1);
         } else if (round.cannotSucceed()) {
-            Cell adopted = round.cellToAdopt();
             if (context.plans().isOutdated(round.plan)) {
                 reroute();
-            } else if (adopted != null && hasRoundsLeft()) {
-                nextRound(Reason.RESTAMP, round.plan, adopted);
             } else if (round.superseding() != null
                     && hasRoundsLeft()
                     && round.canQuorumReply()
                     && !round.mayHaveSucceeded()) {
                 // An outstanding reply may show that the write already succeeded. Restamping would then overwrite later
                 // writes.
-                if (!round.cannotRuleOutSuccess()
-                        && (round.legacy == null || round.legacy.hasRepliesForRestamp(round.replied()))) {
+                if (!round.cannotRuleOutSuccess()) {
                     restamp(round.superseding(), round.plan);
                 }
             } else if (!round.isAwaitingNewerRing()) {
@@ -340,9 +330,7 @@ final class PendingWrite implements PendingOperation {
      * already have succeeded on the outstanding replicas and been overwritten since.
      */
     private boolean canRestampEarly() {
-        return !origin.isRetry()
-                && !round.isAnyHistoryUnknown()
-                && (round.legacy == null || round.legacy.canRestampEarly(round.replied()));
+        return !origin.isRetry() && !round.isAnyHistoryUnknown();
     }
 
     private void restamp(Version higher, ReplicaPlan plan) {
@@ -359,9 +347,8 @@ final class PendingWrite implements PendingOperation {
         context.hybridClock().observe(higher);
         Version version = context.hybridClock().stamp();
         long now = context.now();
-        boolean mayRestamp = round.legacy == null ? call.mayStart(context, now) : round.legacy.mayRestamp(now);
         // After a stall, replies can be processed before the deadline timer.
-        if (now - trace.deadlineNanos() >= 0 || !mayRestamp) {
+        if (now - trace.deadlineNanos() >= 0 || !call.mayStart(context, now)) {
             end(new Failed(round.timeout()));
             return;
         }
@@ -400,10 +387,7 @@ final class PendingWrite implements PendingOperation {
         ReplicaPlan currentPlan = context.plans().plan(trace.key(), round.plan.replicas());
         // The round limit stops writes from superseding each other forever. Ring changes are finite, so reset it.
         rounds = 0;
-        Cell adopted = round.cellToAdopt();
-        if (adopted != null) {
-            nextRound(Reason.RESTAMP, currentPlan, adopted);
-        } else if (round.superseding() != null && canRestampEarly()) {
+        if (round.superseding() != null && canRestampEarly()) {
             restamp(round.superseding(), currentPlan);
         } else {
             nextRound(Reason.RING_CHANGE, currentPlan, round.cell);
@@ -527,9 +511,6 @@ final class PendingWrite implements PendingOperation {
         /** Null unless the write is sloppy. */
         private final @Nullable FallbackNodes fallbackNodes;
 
-        /** Null unless a client without a client id may retry the write. */
-        private final @Nullable LegacyRetries legacy;
-
         private long id;
         /** Replicas that hold the cell or a newer one. */
         private int holders;
@@ -568,9 +549,6 @@ final class PendingWrite implements PendingOperation {
             this.cell = cell;
             this.rule = plan.rule(trace.level());
             this.alive = alive;
-            this.legacy = isRetryable() && !origin.hasClientId()
-                    ? new LegacyRetries(context, call, origin, plan, rule)
-                    : null;
             this.fallbackNodes = isSloppy ? new FallbackNodes(plan, trace.level(), context.plans()::isAlive) : null;
             this.responses = new ResponseTracker(plan, rule, possible());
         }
@@ -613,13 +591,6 @@ final class PendingWrite implements PendingOperation {
             return superseding;
         }
 
-        /** Returns the cell of an earlier attempt that another coordinator has restamped, or null. */
-        @Nullable
-        Cell cellToAdopt() {
-            Version version = legacy == null ? null : legacy.versionToAdopt();
-            return version == null ? null : call.content().of(version);
-        }
-
         boolean isAnyHistoryUnknown() {
             return historyUnknown != 0;
         }
@@ -643,28 +614,15 @@ final class PendingWrite implements PendingOperation {
          * say whether they stored it.
          */
         boolean mayHaveSucceeded() {
-            int unknown = possibleHolders();
-            return unknown != 0 && rule.isMetBy(responses.acknowledged() | unknown, plan);
+            return historyUnknown != 0 && rule.isMetBy(responses.acknowledged() | historyUnknown, plan);
         }
 
         /** Returns whether outstanding replies can still make {@link #mayHaveSucceeded} true. */
         boolean cannotRuleOutSuccess() {
-            int unknown = possibleHolders();
-            return unknown != 0 && rule.isMetBy(responses.possible() | unknown, plan);
+            return historyUnknown != 0 && rule.isMetBy(responses.possible() | historyUnknown, plan);
         }
 
-        /** Returns the replicas that may have stored an earlier attempt, but cannot confirm it. */
-        private int possibleHolders() {
-            int silent = plan.all() & ~responses.possible() & ~holders;
-            return legacy == null ? historyUnknown : historyUnknown | legacy.possibleHolders(silent);
-        }
-
-        /** Returns the replicas that have acknowledged the cell or reported a newer one. */
-        int replied() {
-            return responses.acknowledged() | holders;
-        }
-
-        /** Returns whether a quorum has {@link #replied}, or still can. */
+        /** Returns whether a quorum has acknowledged the cell or reported a newer one, or still can. */
         boolean canQuorumReply() {
             return rule.isMetBy(responses.possible() | holders, plan);
         }
@@ -827,7 +785,11 @@ final class PendingWrite implements PendingOperation {
                 // The cell is stored, but an atomic operation may have missed it, so it must be restamped above the
                 // ballot.
                 case PeerReply.BallotRejected preempted -> superseded(index, preempted.version());
-                case PeerReply.DuplicateWrite onDuplicateWrite -> onDuplicateWrite(index, onDuplicateWrite.version());
+                case PeerReply.DuplicateWrite ignored -> {
+                    holders |= 1 << index;
+                    historyUnknown |= 1 << index;
+                    responses.markFailed(index);
+                }
                 case PeerReply.Refused rejected -> rejected(index, rejected);
                 case PeerReply.HintStored ignored -> {}
                 case PeerReply.ReadReply ignored -> {}
@@ -839,23 +801,10 @@ final class PendingWrite implements PendingOperation {
         }
 
         private void superseded(int index, Version higher) {
-            if (legacy != null) {
-                legacy.onSuperseded(index);
-            }
             holders |= 1 << index;
             responses.markFailed(index);
             if (superseding == null || higher.isAfter(superseding)) {
                 superseding = higher;
-            }
-        }
-
-        private void onDuplicateWrite(int index, @Nullable Version version) {
-            holders |= 1 << index;
-            responses.markFailed(index);
-            if (version == null || legacy == null) {
-                historyUnknown |= 1 << index;
-            } else {
-                legacy.onRestampedElsewhere(version);
             }
         }
 

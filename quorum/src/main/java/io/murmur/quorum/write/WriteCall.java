@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A validated put or delete that has not been sent yet.
  *
- * @param arrivedNanos the time at which this node read the request, on the monotonic clock
  * @param startedNanos the start of its timeout, on the monotonic clock
  * @param clientOrigin the identity of the write across retries, or null if the client supplied none
  */
@@ -28,7 +27,6 @@ record WriteCall(
         Key key,
         Consistency level,
         ReplicaPlan plan,
-        long arrivedNanos,
         long startedNanos,
         long deadlineNanos,
         Content content,
@@ -64,7 +62,7 @@ record WriteCall(
 
     /** Returns the identity that the client assigned to this write, or creates one with a new version. */
     IdempotencyKey origin(HybridClock clock) {
-        return clientOrigin == null ? new IdempotencyKey(clock.stamp(), startedNanos, false) : clientOrigin;
+        return clientOrigin == null ? IdempotencyKey.ofNode(clock.stamp(), startedNanos) : clientOrigin;
     }
 
     /** Returns whether the write may get a new version from this node; see {@link CallTimes#mayStart}. */

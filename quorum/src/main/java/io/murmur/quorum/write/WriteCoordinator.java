@@ -11,7 +11,6 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TagGeneration;
 import io.murmur.model.TagRecord;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply.Failed;
 import io.murmur.protocol.ClientReply.Result;
@@ -251,11 +250,10 @@ public final class WriteCoordinator {
                 key,
                 level,
                 plan,
-                sinceNanos,
                 startedNanos,
                 startedNanos + remainingNanos,
                 content,
-                context.times().markRetryIfDelayed(clientOrigin),
+                clientOrigin,
                 requester,
                 caller);
         if (isAtomic(call, sloppy)) {
@@ -279,20 +277,17 @@ public final class WriteCoordinator {
     }
 
     /**
-     * Returns whether a write runs through Paxos. The pages in a system cache need not, because they are immutable. All
-     * attempts of a write must agree, so a client that retries decides whether cluster version 6 applies.
+     * Returns whether a write runs through Paxos. The pages in a system cache need not, because they are immutable.
      */
     private static boolean isAtomic(WriteCall call, boolean isSloppy) {
         Key key = call.key();
         if (call.level().isSerial() || (call.kind() == Trace.Kind.DELETE && TagRecord.isKey(key))) {
             return true;
         }
-        IdempotencyKey origin = call.clientOrigin();
         return call.plan().isLinearizable(call.level())
                 && !isSloppy
                 && !RangeTombstone.isKey(key)
-                && !SystemCache.is(key.cache())
-                && (origin == null ? call.plan().ring().version() >= ClusterVersion.V6 : origin.hasClientId());
+                && !SystemCache.is(key.cache());
     }
 
     /** Sends a cell to the live replicas in {@code plan}, without waiting for replies, retrying or storing hints. */

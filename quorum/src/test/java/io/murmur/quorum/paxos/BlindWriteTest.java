@@ -20,7 +20,6 @@ import io.murmur.model.Digest;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Written;
@@ -112,7 +111,6 @@ class BlindWriteTest {
                         List.of(new ProposalRecord(cell.version(), BOUND)),
                         null,
                         Digest.of(new Cell.Tombstone(BOUND)),
-                        true,
                         true));
 
         assertThat(bench.lastTo(SECOND, PeerReply.class))
@@ -177,19 +175,6 @@ class BlindWriteTest {
 
         assertThat(bench.failure(Failure.ClockDrift.class)).isEqualTo(new Failure.ClockDrift(1, Effect.NONE));
         assertThat(bench.storage.writes).isZero();
-    }
-
-    @Test
-    void sendsOnlyOldMessagesUnderClusterVersion5() {
-        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
-        bench.storage.isInMemory = true;
-
-        bench.put("serial", Consistency.SERIAL);
-        assertThat(accept().sinceVersion()).isEqualTo(ClusterVersion.V5);
-        assertThat(bench.batches).isEmpty();
-
-        bench.put("plain", Consistency.QUORUM);
-        assertThat(bench.lastTo(SECOND, PeerRequest.class)).isInstanceOf(PeerRequest.Write.class);
     }
 
     @Test

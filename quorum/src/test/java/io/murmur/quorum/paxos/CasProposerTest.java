@@ -517,7 +517,7 @@ class CasProposerTest {
 
         assertThat(bench.shard.pendingCalls()).isEqualTo(5000);
 
-        IdempotencyKey origin = new IdempotencyKey(version(WALL_MILLIS, THIRD), bench.nanos(), false);
+        IdempotencyKey origin = new IdempotencyKey(version(WALL_MILLIS, THIRD), bench.nanos(), false, 7);
         UpdateFunction<String> read = (current, now) -> new UpdateFunction.Update.Keep<>(text(current));
         bench.shard.submit(
                 new AtomicRequest.OneKey<>(KEY, Consistency.SERIAL, bench.nanos(), bench.inFiveSeconds(), origin, read),
@@ -689,7 +689,7 @@ class CasProposerTest {
     }
 
     private CellId overwriteProposal() {
-        return overwriteProposal(new IdempotencyKey(PLAIN.version(), 0, false));
+        return overwriteProposal(IdempotencyKey.ofNode(PLAIN.version(), 0));
     }
 
     private void report(NodeId replica, List<CellId> settled, List<CellId> uncertain) {
@@ -704,9 +704,7 @@ class CasProposerTest {
                         true,
                         List.of(),
                         List.of(),
-                        prepare(replica).operations().stream()
-                                .map(IdempotencyKey::version)
-                                .toList(),
+                        prepare(replica).operations(),
                         history));
     }
 

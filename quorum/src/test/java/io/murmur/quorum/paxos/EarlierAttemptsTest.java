@@ -66,8 +66,7 @@ class EarlierAttemptsTest {
     /** Promises as a replica whose own search was inconclusive. */
     private void promise(NodeId replica, ProposalRecord... links) {
         Prepare prepare = bench.lastTo(replica, Prepare.class);
-        List<Version> forgotten =
-                prepare.operations().stream().map(IdempotencyKey::version).toList();
+        List<Version> forgotten = prepare.operations();
         bench.receive(
                 replica,
                 new Promised(prepare.id(), 1, CURRENT, true, List.of(links), List.of(), forgotten, History.NONE));

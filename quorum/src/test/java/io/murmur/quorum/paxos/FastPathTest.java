@@ -24,7 +24,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation;
@@ -354,7 +353,7 @@ class FastPathTest {
                 List.of(),
                 Consistency.SERIAL));
         Prepare prepare = bench.lastTo(NEAR, Prepare.class);
-        assertThat(prepare.operations()).containsExactly(new IdempotencyKey(NEWER, bench.nanos(), true));
+        assertThat(prepare.operations()).containsExactly(NEWER);
 
         bench.receive(
                 NEAR,
@@ -384,14 +383,6 @@ class FastPathTest {
     void preparesIfNearReplicaIsDown() {
         useNearReplica();
         bench.dead.add(NEAR);
-        write();
-        assertPreparing();
-    }
-
-    @Test
-    void nonReplicaPreparesUnderClusterVersion5() {
-        useNearReplica();
-        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
         write();
         assertPreparing();
     }

@@ -23,7 +23,6 @@ import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.Failure;
@@ -117,13 +116,10 @@ class ForwarderTest {
     }
 
     @Test
-    void doesNotForwardAtAllOrUnderClusterVersion5() {
+    void doesNotForwardAtLevelAll() {
         bench.put("value", Consistency.ALL);
-        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
-        bench.stepWallClock(Duration.ofSeconds(1));
-        bench.put("value", Consistency.SERIAL);
 
-        assertThat(bench.sentTo(SECOND, Object.class)).hasExactlyElementsOfTypes(Prepare.class, Prepare.class);
+        assertThat(bench.sentTo(SECOND, Object.class)).hasExactlyElementsOfTypes(Prepare.class);
     }
 
     @Test
@@ -169,9 +165,7 @@ class ForwarderTest {
 
         bench.receive(SECOND, new PeerReply.Refused(forwarded().id(), 1, new Failure.Overloaded("there")));
 
-        assertThat(bench.lastTo(THIRD, Prepare.class).operations())
-                .extracting(IdempotencyKey::version)
-                .containsExactly(forwardedId());
+        assertThat(bench.lastTo(THIRD, Prepare.class).operations()).containsExactly(forwardedId());
     }
 
     @Test

@@ -31,7 +31,6 @@ import io.murmur.model.RangeTombstone;
 import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.quorum.ShardTestBench;
 import java.util.List;
@@ -160,19 +159,6 @@ class AcceptorTest {
         bench.receive(SECOND, accept);
         bench.receive(SECOND, accept);
         assertThat(reply()).isEqualTo(new Accepted(lastId, 1));
-    }
-
-    @Test
-    void alwaysRejectsConditionalAcceptThatRepeatsAnOperationUnderClusterVersion5() {
-        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
-        PeerReply.AppliedOperation operation = new PeerReply.AppliedOperation(EARLIER, true, null);
-        bench.receive(SECOND, conditional(BALLOT, cell(EARLIER), operation));
-        PeerRequest.Accept repeated = conditional(LATER, cell(BALLOT), operation);
-
-        for (int copy = 0; copy < 2; copy++) {
-            bench.receive(SECOND, repeated);
-            assertThat(reply()).isEqualTo(new BallotRejected(lastId, 1, LATER));
-        }
     }
 
     @Test
@@ -422,9 +408,10 @@ class AcceptorTest {
 
     @Test
     void floorCoversForgottenPromises() {
-        bench.ring = bench.ring.withVersion(ClusterVersion.V5);
         bench.shard.promises().raiseFloor(0, KEY.slot(), BALLOT.timestamp(), kept -> {});
-        bench.storage.held.put(KEY, cell(EARLIER));
+        // This tombstone may stand for a range tombstone, which has no flag.
+        Cell cleared = new Cell.Tombstone(EARLIER);
+        bench.storage.held.put(KEY, cleared);
 
         assertThat(bench.storage.promises).containsExactly(BALLOT.timestamp());
         assertThat(bench.shard.promises().timestamp()).isEqualTo(BALLOT.timestamp());
@@ -434,7 +421,7 @@ class AcceptorTest {
         write(live(WALL_MILLIS, "old"));
         assertThat(reply()).isInstanceOf(BallotRejected.class);
         prepare(LATER);
-        assertThat(reply()).isEqualTo(new Promised(lastId, 1, cell(EARLIER), false, List.of()));
+        assertThat(reply()).isEqualTo(new Promised(lastId, 1, cleared, false, List.of()));
         accept(LATER, null);
         assertThat(read().settledState()).isEqualTo(SettledState.SETTLED);
     }
@@ -460,15 +447,13 @@ class AcceptorTest {
     }
 
     @Test
-    void flagsNoPagesAndNothingBeforeVersionSix() {
+    void flagsNoPages() {
         PaxosPromises promises = bench.shard.promises();
         promises.raiseFloor(0, KEY.slot(), BALLOT.timestamp(), kept -> {});
         Key page = Key.inSlot(SystemCache.of(KEY.cache()), KeyKind.ENTRY, KEY.slot(), "p".repeat(32));
 
         assertThat(promises.beforeWrite(KEY, cell(EARLIER)).isUnsettled()).isTrue();
         assertThat(promises.beforeWrite(page, cell(EARLIER)).isUnsettled()).isFalse();
-        bench.ring = bench.ring.withVersion(ClusterVersion.V5);
-        assertThat(promises.beforeWrite(KEY, cell(EARLIER)).isUnsettled()).isFalse();
     }
 
     @Test

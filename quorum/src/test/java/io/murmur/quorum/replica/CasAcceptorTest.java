@@ -12,7 +12,6 @@ import io.murmur.model.HybridClock;
 import io.murmur.model.InvariantError;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.QuorumSettings;
 import java.time.Duration;
@@ -40,7 +39,6 @@ class CasAcceptorTest {
                 QuorumSettings.of(Map.of(), 0),
                 clock,
                 new ShardTestBench.ManualStorage(),
-                () -> ClusterVersion.V6,
                 greatestPromise,
                 greatestPromise);
     }

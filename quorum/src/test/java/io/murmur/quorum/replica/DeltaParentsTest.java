@@ -17,7 +17,6 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.common.Deltas;
 import java.util.List;
@@ -88,14 +87,6 @@ class DeltaParentsTest {
         assertThat(bench.lastTo(THIRD, Promised.class).cell()).isEqualTo(CHILD);
     }
 
-    @Test
-    void sendsWholeCellUnderClusterVersion5() {
-        PeerRequest.Accept whole = whole(CHILD, PARENT);
-
-        assertThat(Deltas.encode(whole, PARENT, bench.ring.withVersion(ClusterVersion.V5)))
-                .isSameAs(whole);
-    }
-
     private static Cell cell(int millis, String text) {
         return new Cell.Live(
                 version(WALL_MILLIS + millis, SECOND), Cell.NEVER, TypedValue.string(ShardTestBench.bytes(text)));
@@ -107,7 +98,7 @@ class DeltaParentsTest {
     }
 
     private PeerRequest.Accept delta(Cell cell, Cell parent) {
-        PeerRequest.Accept delta = Deltas.encode(whole(cell, parent), parent, bench.ring);
+        PeerRequest.Accept delta = Deltas.encode(whole(cell, parent), parent);
         assertThat(delta.hasDelta()).isTrue();
         return delta;
     }

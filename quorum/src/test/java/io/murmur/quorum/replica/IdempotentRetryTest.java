@@ -25,10 +25,8 @@ import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply.Changed;
-import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Failure.Effect;
@@ -48,6 +46,8 @@ class IdempotentRetryTest {
     /** Long enough after startup that the replica's write history is complete. */
     private static final long NOW = WALL_MILLIS + 2_000;
 
+    private static final long CLIENT_ID = 7;
+
     private final ShardTestBench bench = new ShardTestBench().withoutNearReplica();
     private long lastId = 256;
 
@@ -60,7 +60,7 @@ class IdempotentRetryTest {
     }
 
     private IdempotencyKey origin(Version version, boolean isRetry) {
-        return new IdempotencyKey(version, bench.nanos(), isRetry);
+        return new IdempotencyKey(version, bench.nanos(), isRetry, CLIENT_ID);
     }
 
     private PeerReply write(Cell cell, @Nullable IdempotencyKey origin) {
@@ -127,7 +127,7 @@ class IdempotentRetryTest {
         assertThat(write(cell(write), origin(write, false))).isEqualTo(new WriteReply(lastId, 1, null));
 
         Version overtaken = new Version(write.timestamp() + 1, SECOND);
-        IdempotencyKey early = new IdempotencyKey(overtaken, bench.nanos() - 10_000_000, true);
+        IdempotencyKey early = new IdempotencyKey(overtaken, bench.nanos() - 10_000_000, true, CLIENT_ID);
         write(cell(overtaken), early);
 
         assertThat(write(cell(overtaken), origin(overtaken, false))).isEqualTo(new WriteReply(lastId, 1, null));
@@ -162,15 +162,6 @@ class IdempotentRetryTest {
     }
 
     @Test
-    void recognizesRestampedWriteByOriginalVersion() {
-        Version first = version(NOW, SECOND);
-        Version restamped = version(NOW + 2, THIRD);
-        write(cell(restamped), origin(first, false));
-
-        assertThat(write(cell(first), origin(first, true))).isEqualTo(new DuplicateWrite(lastId, 1, restamped));
-    }
-
-    @Test
     void restartedReplicaReportsUnknownHistory() {
         ShardTestBench restarted = new ShardTestBench();
         Version higher = version(WALL_MILLIS + 1, THIRD);
@@ -185,11 +176,9 @@ class IdempotentRetryTest {
                         restarted.inFiveSeconds(),
                         KEY,
                         cell(lower),
-                        new IdempotencyKey(lower, restarted.nanos(), true)));
+                        new IdempotencyKey(lower, restarted.nanos(), true, CLIENT_ID)));
 
-        assertThat(restarted.sent)
-                .extracting(ShardTestBench.Sent::message)
-                .containsExactly(new DuplicateWrite(512, 1, null));
+        assertThat(restarted.sent).extracting(ShardTestBench.Sent::message).containsExactly(new DuplicateWrite(512, 1));
     }
 
     @Test
@@ -202,12 +191,11 @@ class IdempotentRetryTest {
         }
 
         assertThat(writes.statusOf(KEY, first, origin(first, true), false))
-                .isEqualTo(new RecentWrites.WriteStatus.Acknowledged());
+                .isEqualTo(RecentWrites.WriteStatus.ACKNOWLEDGED);
         writes.recordStored(KEY, version(NOW + RecentWrites.MAX_CAPACITY, SECOND), null, true, bench.nanos());
 
         assertThat(writes.size()).isEqualTo(RecentWrites.MAX_CAPACITY);
-        assertThat(writes.statusOf(KEY, first, origin(first, true), false))
-                .isEqualTo(new RecentWrites.WriteStatus.Unknown());
+        assertThat(writes.statusOf(KEY, first, origin(first, true), false)).isEqualTo(RecentWrites.WriteStatus.UNKNOWN);
     }
 
     /** The ring buffer grows and wraps around during the test. */
@@ -230,17 +218,13 @@ class IdempotentRetryTest {
         }
     }
 
-    // Writes, on the coordinator.
+    // Plain writes, on the coordinator.
 
     private void put(Version version, boolean isRetry) {
-        put(version, isRetry, Consistency.QUORUM);
+        put(version, isRetry, Consistency.TWO);
     }
 
     private void put(Version version, boolean isRetry, Consistency level) {
-        put(origin(version, isRetry), level);
-    }
-
-    private void put(IdempotencyKey origin, Consistency level) {
         bench.submit(new ClientRequest.Put(
                 ++lastId,
                 1,
@@ -251,7 +235,7 @@ class IdempotentRetryTest {
                 level,
                 false,
                 false,
-                origin,
+                origin(version, isRetry),
                 List.of()));
     }
 
@@ -267,31 +251,14 @@ class IdempotentRetryTest {
     }
 
     @Test
-    void retryAdoptsRestampedVersion() {
-        Version first = version(NOW, SECOND);
-        Version restamped = version(NOW + 1, THIRD);
-        bench.storage.isSlow = true;
-        put(first, true);
-
-        bench.receive(
-                SECOND, new DuplicateWrite(bench.lastTo(SECOND, Write.class).id(), 1, restamped));
-        bench.receive(THIRD, new DuplicateWrite(bench.lastTo(THIRD, Write.class).id(), 1, restamped));
-        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isEqualTo(restamped);
-        bench.acknowledge(SECOND);
-        bench.acknowledge(THIRD);
-
-        assertThat(bench.result(Written.class).version()).isEqualTo(restamped);
-    }
-
-    @Test
     void outcomeIsUnknownWhenReplicasLackHistory() {
         Version first = version(NOW, SECOND);
         bench.storage.isSlow = true;
         put(first, true);
 
         bench.receive(
-                SECOND, new DuplicateWrite(bench.lastTo(SECOND, Write.class).id(), 1, null));
-        bench.receive(THIRD, new DuplicateWrite(bench.lastTo(THIRD, Write.class).id(), 1, null));
+                SECOND, new DuplicateWrite(bench.lastTo(SECOND, Write.class).id(), 1));
+        bench.receive(THIRD, new DuplicateWrite(bench.lastTo(THIRD, Write.class).id(), 1));
 
         assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
     }
@@ -303,7 +270,7 @@ class IdempotentRetryTest {
         put(version(NOW, SECOND), false);
 
         bench.receive(
-                SECOND, new DuplicateWrite(bench.lastTo(SECOND, Write.class).id(), 1, null));
+                SECOND, new DuplicateWrite(bench.lastTo(SECOND, Write.class).id(), 1));
         bench.supersede(THIRD, version(NOW + 1, THIRD));
         assertThat(bench.replies).isEmpty();
         bench.storage.catchUp();
@@ -333,82 +300,36 @@ class IdempotentRetryTest {
         put(version(NOW, SECOND), false);
 
         bench.receive(
-                SECOND, new DuplicateWrite(bench.lastTo(SECOND, Write.class).id(), 1, null));
+                SECOND, new DuplicateWrite(bench.lastTo(SECOND, Write.class).id(), 1));
         bench.supersede(THIRD, version(NOW + 1, THIRD));
         bench.storage.catchUp();
 
-        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(version(NOW + 1, THIRD));
+        assertSupersededBy(version(NOW + 1, THIRD));
     }
 
-    /** The second and the third node may have acknowledged an earlier attempt, before a later write replaced it. */
-    @Test
-    void doesNotRestampLateAttemptThatADownReplicaMayHaveStored() {
-        Cell newer = supersedeLocallyWhileThirdIsDown();
-        put(version(NOW, SECOND), false);
-
-        bench.acknowledge(SECOND);
-
-        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(bench.storage.held.get(KEY)).isEqualTo(newer);
-    }
-
-    @Test
-    void restampsLateAttemptThatNoQuorumCanHaveStored() {
-        Cell newer = supersedeLocallyWhileThirdIsDown();
-        put(version(NOW, SECOND), false);
-
-        bench.supersede(SECOND, newer.version());
-
-        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
-    }
-
-    @Test
-    void restampsRetryThatArrivesOnTimeWhileAReplicaIsDown() {
-        long startedNanos = bench.nanos();
-        Cell newer = supersedeLocallyWhileThirdIsDown();
-        put(new IdempotencyKey(version(NOW, SECOND), startedNanos, true), Consistency.QUORUM);
-
-        bench.acknowledge(SECOND);
-
-        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
-    }
-
-    /** A client whose clock is behind sends only late attempts. */
-    @Test
-    void restampsLateAttemptAtLevelOneWhileAReplicaIsDown() {
-        Cell newer = supersedeLocallyWhileThirdIsDown();
-        put(version(NOW, SECOND), false, Consistency.ONE);
-
-        bench.supersede(SECOND, newer.version());
-
-        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
-    }
-
-    /** The client may have retried the write, and the outstanding replica may have completed it. */
+    /** The client accepts an acknowledgement only for its latest version, so no attempt is too late for another one. */
     @ParameterizedTest
-    @CsvSource({"0, 2", "25, 1"})
-    void restampsWithoutTheLastReplyOnlyIfTheAttemptIsNotLate(int transitMillis, int rounds) {
-        write(cell(version(NOW + 1, THIRD)), null);
-        bench.advance(Duration.ofMillis(transitMillis));
-        put(version(NOW, SECOND), false);
-        bench.acknowledge(SECOND);
-
-        bench.advance(Duration.ofMillis(35));
-
-        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(rounds);
-    }
-
-    /** Stores an older and a newer cell than one of {@code NOW}, waits 100 ms, and returns the newer cell. */
-    private Cell supersedeLocallyWhileThirdIsDown() {
+    @CsvSource({"0, false", "100, false", "100, true"})
+    void asksClientForHigherVersionWhileAReplicaIsDown(int ageMillis, boolean isRetry) {
         Cell newer = cell(version(NOW + 1, THIRD));
         write(cell(version(NOW - 1, THIRD)), null);
         write(newer, null);
         bench.dead.add(THIRD);
-        bench.advance(Duration.ofMillis(100));
-        return newer;
+        bench.advance(Duration.ofMillis(ageMillis));
+
+        put(version(NOW, SECOND), isRetry);
+
+        assertSupersededBy(newer.version());
+        assertThat(bench.storage.held.get(KEY)).isEqualTo(newer);
     }
 
-    /** Only this node would store the restamped cell, so a retry through the other replicas would miss it. */
+    /** Asserts that the client is asked for a higher version, and that the coordinator has not sent one itself. */
+    private void assertSupersededBy(Version newer) {
+        assertThat(bench.failure(Failure.Superseded.class).version()).isGreaterThanOrEqualTo(newer);
+        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
+    }
+
+    /** A higher version could not meet the level either. */
     @Test
     void doesNotRestampWhenTooFewReplicasAcceptWrites() {
         Cell newer = cell(version(NOW + 1, THIRD));
@@ -426,56 +347,13 @@ class IdempotentRetryTest {
     }
 
     @Test
-    void restampsOnlyAfterQuorumHasReplied() {
-        Cell newer = cell(version(NOW + 1, THIRD));
-        write(newer, null);
-        bench.dead.add(THIRD);
-        put(version(NOW, SECOND), false);
-        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
-
-        bench.acknowledge(SECOND);
-
-        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
-    }
-
-    @Test
-    void ringChangeDoesNotRestampBeforeQuorumHasReplied() {
-        Version first = version(NOW, SECOND);
-        write(cell(version(NOW + 1, THIRD)), null);
-        put(first, false);
-
-        bench.adopt(Layouts.atEpoch(2, bench.ring));
-
-        assertThat(bench.sentTo(SECOND, Write.class))
-                .extracting(write -> write.cell().version())
-                .containsExactly(first, first);
-    }
-
-    /** A distant replica may reply too late for a restamp. */
-    @Test
     void restampsImmediatelyWhenNoQuorumCanAcknowledgeTheVersion() {
         Cell newer = cell(version(NOW + 1, THIRD));
         write(newer, null);
 
-        put(version(NOW, SECOND), false, Consistency.ALL);
+        put(version(NOW, SECOND), false, Consistency.THREE);
 
-        assertThat(bench.lastTo(SECOND, Write.class).cell().version()).isGreaterThan(newer.version());
-    }
-
-    @Test
-    void doesNotRestampAfterClientMayHaveRetried() {
-        Version first = version(NOW, SECOND);
-        bench.storage.isSlow = true;
-        put(first, false);
-        bench.advance(Duration.ofMillis(41));
-        int sent = bench.sent.size();
-
-        bench.supersede(SECOND, version(NOW + 1, THIRD));
-        bench.supersede(THIRD, version(NOW + 1, THIRD));
-
-        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
-        assertThat(bench.sentTo(SECOND, Write.class)).hasSize(1);
-        assertThat(sent).isPositive();
+        assertSupersededBy(newer.version());
     }
 
     /** The requests had five seconds left when sent, and the client has since completed them through other nodes. */
@@ -531,7 +409,7 @@ class IdempotentRetryTest {
         bench.storage.held.put(KEY, sum);
         increment(operationId, true);
         Prepare prepare = bench.lastTo(SECOND, Prepare.class);
-        assertThat(prepare.operations()).extracting(IdempotencyKey::version).containsExactly(operationId);
+        assertThat(prepare.operations()).containsExactly(operationId);
 
         bench.receive(
                 SECOND,
@@ -572,7 +450,8 @@ class IdempotentRetryTest {
                         History.NONE));
 
         promiseWithoutRecords(plain, operationId, History.NONE);
-        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
+
+        assertNotProposed();
     }
 
     @Test
@@ -593,11 +472,9 @@ class IdempotentRetryTest {
         assertThat(bench.lastTo(SECOND, Accept.class)).isEqualTo(ahead);
     }
 
-    /**
-     * Replicas check for duplicates in the accept phase only if the ballot was promised with an earlier accept request.
-     */
+    /** The cell is recent enough to include the operation, and this replica does not know its ancestry. */
     @Test
-    void operationWithIdDoesNotReuseReadOnlyBallot() {
+    void operationDoesNotReuseReadOnlyBallotWithoutSearch() {
         Cell.Live held =
                 new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, held);
@@ -609,9 +486,7 @@ class IdempotentRetryTest {
         Version operationId = version(NOW, SECOND);
         increment(operationId, false);
 
-        assertThat(bench.lastTo(SECOND, Prepare.class).operations())
-                .extracting(IdempotencyKey::version)
-                .containsExactly(operationId);
+        assertThat(bench.lastTo(SECOND, Prepare.class).operations()).containsExactly(operationId);
         assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
     }
 
@@ -625,9 +500,9 @@ class IdempotentRetryTest {
                 new PeerReply.Accepted(bench.lastTo(SECOND, Accept.class).id(), 1));
     }
 
-    /** The first attempt arrives after its retry has been applied, and clock skew makes it look fresh. */
+    /** The first attempt may arrive after its retry has been applied. Only the client knows whether it sent one. */
     @Test
-    void preparesAgainWhenOneReplicaKnowsOperationId() {
+    void doesNotApplyFirstAttemptWithUnknownHistory() {
         Version operationId = version(NOW, SECOND);
         Cell.Live plain =
                 new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
@@ -639,14 +514,9 @@ class IdempotentRetryTest {
                 SECOND,
                 new Promised(first.id(), 1, plain, true, List.of(), List.of(), List.of(operationId), History.NONE));
 
-        Prepare second = bench.lastTo(SECOND, Prepare.class);
-        assertThat(second.id()).isNotEqualTo(first.id());
-        assertThat(second.operations()).extracting(IdempotencyKey::isRetry).containsExactly(true);
-        bench.receive(
-                SECOND,
-                new Promised(second.id(), 1, plain, true, List.of(), List.of(), List.of(operationId), History.NONE));
         promiseWithoutRecords(plain, operationId, History.NONE);
-        assertThat(bench.failure(Failure.Timeout.class).effect()).isEqualTo(Effect.UNKNOWN);
+
+        assertNotProposed();
     }
 
     @Test
@@ -667,7 +537,7 @@ class IdempotentRetryTest {
                         KEY,
                         version(NOW + 3, THIRD),
                         null,
-                        List.of(origin(operationId, true), origin(version(NOW, THIRD), true)),
+                        List.of(operationId, version(NOW, THIRD)),
                         null));
 
         Promised promised = (Promised) bench.sent.get(bench.sent.size() - 1).message();
@@ -736,7 +606,7 @@ class IdempotentRetryTest {
     }
 
     @Test
-    void outcomeIsUnknownIfOneReplicaMayHaveReceivedTheOverwrittenResult() {
+    void doesNotReapplyIfOneReplicaMayHaveReceivedTheOverwrittenResult() {
         Version operationId = version(NOW - 30, SECOND);
         Version put = version(NOW - 10, THIRD);
         write(cell(put), origin(put, false));
@@ -748,7 +618,13 @@ class IdempotentRetryTest {
                 SECOND, new Promised(id, 1, cell(put), true, List.of(), List.of(), List.of(operationId), history));
 
         promiseWithoutRecords(cell(put), operationId, history);
-        assertThat(bench.failure(Failure.Timeout.class).message()).contains("could not determine whether");
+        assertNotProposed();
+    }
+
+    /** Asserts that this attempt leaves the decision to the client, which knows the outcomes of the other ones. */
+    private void assertNotProposed() {
+        assertThat(bench.failure(Failure.Superseded.class).effect()).isEqualTo(Effect.NONE);
+        assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
     }
 
     /** Replies to the prepare request that asks for the peers' records after an inconclusive search. */
@@ -772,8 +648,8 @@ class IdempotentRetryTest {
     private Promised prepareRetry(Version operationId) {
         lastId += 256;
         Version ballot = version(NOW + lastId / 256, THIRD);
-        List<IdempotencyKey> asked = List.of(origin(operationId, true));
-        bench.receive(THIRD, new Prepare(lastId, 1, bench.inFiveSeconds(), KEY, ballot, null, asked, null));
+        bench.receive(
+                THIRD, new Prepare(lastId, 1, bench.inFiveSeconds(), KEY, ballot, null, List.of(operationId), null));
         return (Promised) bench.sent.getLast().message();
     }
 
@@ -801,21 +677,6 @@ class IdempotentRetryTest {
         bench.receive(SECOND, new PeerReply.Accepted(accept.id(), 1));
 
         assertThat(bench.lastTo(SECOND, Prepare.class).ballot().isAfter(late)).isTrue();
-    }
-
-    @Test
-    void rejectsDuplicateOperationUnderPreparedBallotUnderClusterVersion5() {
-        bench.adopt(bench.ring.withVersion(ClusterVersion.V5));
-        Version operationId = version(NOW, SECOND);
-        Version first = version(NOW + 1, SECOND);
-        Version ahead = version(NOW + 2, SECOND);
-        ProposalRecord done = new ProposalRecord(first, null, List.of(new AppliedOperation(operationId, true, null)));
-        bench.receive(SECOND, new Accept(7, 1, bench.inFiveSeconds(), KEY, cell(first), List.of(done), ahead, null));
-
-        accept(ahead, new ProposalRecord(ahead, first, List.of(new AppliedOperation(operationId, true, null))));
-
-        assertThat(bench.sent.get(bench.sent.size() - 1).message()).isInstanceOf(PeerReply.BallotRejected.class);
-        assertThat(bench.storage.held.get(KEY)).isEqualTo(cell(first));
     }
 
     private void accept(Version version, ProposalRecord link) {

@@ -54,7 +54,7 @@ class ClearsTest {
                 bench.inFiveSeconds(),
                 markOf(KEY),
                 RangeTombstone.cell(version),
-                new IdempotencyKey(version, bench.nanos(), false));
+                new IdempotencyKey(version, bench.nanos(), false, 7));
     }
 
     @Test
@@ -138,7 +138,7 @@ class ClearsTest {
     void restampMarginGrowsWithElapsedTime() {
         bench.receive(THIRD, new Write(512, 1, bench.inFiveSeconds(), KEY, live(WALL_MILLIS + 5, "before")));
         Version version = ShardTestBench.version(WALL_MILLIS, SECOND);
-        IdempotencyKey old = new IdempotencyKey(version, bench.nanos() - 20_000_000, false);
+        IdempotencyKey old = new IdempotencyKey(version, bench.nanos() - 20_000_000, false, 7);
         Cell rangeTombstone = RangeTombstone.cell(version);
 
         PeerReply reply = replyTo(new Write(256, 1, bench.inFiveSeconds(), markOf(KEY), rangeTombstone, old));

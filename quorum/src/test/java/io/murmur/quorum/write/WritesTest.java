@@ -197,38 +197,28 @@ class WritesTest {
         assertThat(bench.shard.statistics().get(QuorumCounter.RESTAMPS)).isEqualTo(1);
     }
 
-    /** The first round's root may have been renamed, and two keys must never share their pages. */
+    /** The first version's root may have been renamed, and two keys must never share their pages. */
     @Test
     void restampedRootIsAnotherCollection() {
-        bench.storage.held.put(KEY, ShardTestBench.live(WALL_MILLIS + 300, "former"));
-        putRoot(bench, ShardTestBench.version(WALL_MILLIS, THIRD));
-        Cell.Live first = (Cell.Live) bench.lastTo(SECOND, Write.class).cell();
+        Version version = ShardTestBench.version(WALL_MILLIS, THIRD);
+        TypedValue first = sentRoot(version);
 
-        bench.supersede(SECOND, ShardTestBench.version(WALL_MILLIS + 300, SECOND));
-
-        Cell.Live second = (Cell.Live) bench.lastTo(SECOND, Write.class).cell();
-        assertThat(second.version()).isGreaterThan(first.version());
-        assertThat(second.value()).isNotEqualTo(first.value());
-
-        ShardTestBench other = new ShardTestBench();
-        other.storage.isSlow = true;
-        putRoot(other, first.version());
-        assertThat(other.lastTo(SECOND, Write.class).cell()).as("a retry").isEqualTo(first);
-        long id = other.lastTo(SECOND, Write.class).id();
-        other.receive(SECOND, new PeerReply.DuplicateWrite(id, 1, second.version()));
-        other.receive(THIRD, new PeerReply.DuplicateWrite(id, 1, second.version()));
-        assertThat(other.lastTo(SECOND, Write.class).cell()).isEqualTo(second);
+        assertThat(sentRoot(version.later(300))).isNotEqualTo(first);
+        assertThat(sentRoot(version)).as("a retry").isEqualTo(first);
     }
 
-    private static void putRoot(ShardTestBench bench, Version version) {
+    private static TypedValue sentRoot(Version version) {
+        ShardTestBench bench = new ShardTestBench();
         TypedValue root = new TypedValue(TypedValue.Kind.STREAM, new byte[10_000]);
         bench.submit(new ClientRequest.BulkPut(
                 1,
                 1,
                 bench.inFiveSeconds(),
                 List.of(new ClientRequest.BulkEntry(KEY, root, Cell.NEVER)),
-                Consistency.QUORUM,
-                new IdempotencyKey(version, bench.nanos(), false)));
+                Consistency.TWO,
+                new IdempotencyKey(version, bench.nanos(), false, 7)));
+        bench.advance(Duration.ZERO);
+        return ((Cell.Live) bench.lastTo(SECOND, Write.class).cell()).value();
     }
 
     @Test

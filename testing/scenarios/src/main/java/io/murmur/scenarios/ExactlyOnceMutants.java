@@ -101,13 +101,8 @@ final class ExactlyOnceMutants {
     /** Replicas do not recognize that two puts have the same client, so the earlier one can replace the later one. */
     static final Mutant REORDER_WRITES_OF_CLIENT = new Mutant(
             "MajorityWriteTest#earlierPutOfAClientDoesNotReplaceItsLaterOne",
-            onPutOrigin(id -> id.hasClientId()
-                    ? new IdempotencyKey(
-                            id.version(),
-                            id.sinceNanos(),
-                            id.isRetry(),
-                            id.version().timestamp())
-                    : id));
+            onPutOrigin(id -> new IdempotencyKey(
+                    id.version(), id.sinceNanos(), id.isRetry(), id.version().timestamp())));
 
     /** A write is forwarded without its id, so the sender cannot find it when it takes over. */
     static final Mutant FORWARD_WITHOUT_ID = new Mutant(
@@ -145,13 +140,6 @@ final class ExactlyOnceMutants {
                 }
             });
 
-    /** An acceptor ignores the operation IDs of a conditional proposal, and so accepts one that it already knows. */
-    static final Mutant ACCEPT_KNOWN_OPERATION = new Mutant(
-            "StaleCoordinatorTest#peerRejectsKnownOperationBeforeClusterVersion6",
-            onAccept(it -> it.basis() == null
-                    ? it
-                    : withLinks(it, link -> new PeerReply.ProposalRecord(link.version(), link.basis(), List.of()))));
-
     /** A retry of an atomic operation is treated as a new operation. */
     static final Mutant TREAT_RETRY_AS_NEW_OPERATION = new Mutant(Scenario.ATOMIC, new Mutation() {
         @Override
@@ -178,7 +166,7 @@ final class ExactlyOnceMutants {
             "RetriedOperationTest#mutantThatIgnoresOverwrittenResultsIncrementsTwice", onPeerReply((request, reply) -> {
                 if (request instanceof PeerRequest.Prepare prepare && reply instanceof PeerReply.Promised promised) {
                     List<PeerReply.NotApplied> evidence = prepare.operations().stream()
-                            .map(operation -> new PeerReply.NotApplied(operation.version(), prepare.ballot()))
+                            .map(operation -> new PeerReply.NotApplied(operation, prepare.ballot()))
                             .toList();
                     return withEvidence(promised, evidence);
                 }
@@ -251,7 +239,7 @@ final class ExactlyOnceMutants {
         @Override
         IdempotencyKey mutateOrigin(IdempotencyKey origin) {
             Version name = new Version(origin.version().timestamp() >>> 20 << 20, new NodeId(0, 0));
-            return new IdempotencyKey(name, origin.sinceNanos(), origin.isRetry(), origin.hasClientId() ? 1 : 0);
+            return new IdempotencyKey(name, origin.sinceNanos(), origin.isRetry(), 1);
         }
     });
 
@@ -306,7 +294,6 @@ final class ExactlyOnceMutants {
                 links,
                 it.next(),
                 it.basis(),
-                it.isBlind(),
-                it.isCompact());
+                it.isBlind());
     }
 }

@@ -43,8 +43,6 @@ final class Internals {
     static final Caller RESERVE_KEY = method("quorum.replica.KeyLocks", "reserve");
     static final Caller PAUSE_PROPOSER = method("quorum.paxos.CasProposer", "pause");
     static final Caller COMPLETE_BATCH = method("quorum.paxos.CasProposer", "complete");
-    static final Caller MARK_RETRY_IF_DELAYED = method("quorum.call.CallTimes", "markRetryIfDelayed");
-    static final Caller ATTEMPT_AGE = method("quorum.call.CallTimes", "attemptAgeNanos");
     static final Caller ON_PROPOSAL_LOST = method("datatypes.page.PageFlusher", "onProposalLost");
 
     private Internals() {}

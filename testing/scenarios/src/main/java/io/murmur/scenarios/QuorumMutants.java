@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import static io.murmur.scenarios.Mutations.anHourBehindIn;
 import static io.murmur.scenarios.Mutations.onClientRequest;
 import static io.murmur.scenarios.Mutations.onNetwork;
 import static io.murmur.scenarios.Mutations.onPeerReply;
@@ -138,37 +137,10 @@ final class QuorumMutants {
                     get -> new ClientRequest.Get(
                             get.id(), get.epoch(), get.deadlineNanos(), get.key(), Consistency.TWO)));
 
-    /** A coordinator restamps a client's first attempt without waiting for the other replicas. */
-    static final Mutant RESTAMP_BEFORE_QUORUM_REPLIES =
-            new Mutant("IsolatedCoordinatorTest#mutantRestoresOverwrittenValue", onNetwork((peer, message) -> {
-                if (message instanceof StoreWrites batch) {
-                    for (PeerRequest.Store store : batch.writes()) {
-                        if (store instanceof PeerRequest.Write write
-                                && write.origin() != null
-                                && !write.origin().isRetry()) {
-                            PeerReply superseded = new PeerReply.WriteReply(
-                                    write.id(), write.epoch(), write.cell().version());
-                            peer.forgeReply(superseded);
-                        }
-                    }
-                }
-                peer.send(message);
-            }));
-
-    /** A write that has waited for its coordinator's clock check is not treated as a possible retry. */
-    static final Mutant IGNORE_WAIT_FOR_CLOCK_CHECK = new Mutant(
-            "IsolatedCoordinatorTest#writeThatWaitedForTheClockCheckIsNotAppliedAgain",
-            anHourBehindIn(Internals.MARK_RETRY_IF_DELAYED));
-
-    /** A coordinator restamps an attempt that arrives late, although a replica that is down may have stored the write. */
-    static final Mutant IGNORE_DELAY_OF_ATTEMPT = new Mutant(
-            "IsolatedCoordinatorTest#lateAttemptIsNotAppliedAgainWhileAReplicaIsDown",
-            anHourBehindIn(Internals.ATTEMPT_AGE));
-
     /** A coordinator restamps a write itself, although its client may retry it with the old version. */
     static final Mutant RESTAMP_FOR_CLIENT = new Mutant(
             "ClientRestampTest#retriedWriteDoesNotReplaceALaterOne",
-            onPutOrigin(origin -> new IdempotencyKey(origin.version(), origin.sinceNanos(), origin.isRetry())));
+            onPutOrigin(origin -> new IdempotencyKey(origin.version(), origin.sinceNanos(), origin.isRetry(), 0)));
 
     /** The TTL of a restamped write counts from its new version. */
     static final Mutant RESTAMP_EXTENDS_TTL = new Mutant(

@@ -204,8 +204,7 @@ final class RingChangeMutants {
                         accept.links(),
                         accept.next(),
                         accept.basis(),
-                        accept.isBlind(),
-                        accept.isCompact());
+                        accept.isBlind());
         };
     }
 

@@ -271,8 +271,7 @@ final class TransactionMutants {
                                 it.links(),
                                 it.next(),
                                 it.basis(),
-                                it.isBlind(),
-                                it.isCompact());
+                                it.isBlind());
                     }
                     return request;
                 }

@@ -201,8 +201,7 @@ class ClientRestampTest {
             private final Function<IdempotencyKey, ClientRequest> requests;
 
             Write(long aheadMillis, Function<IdempotencyKey, ClientRequest> requests) {
-                IdempotencyKey origin = nodes.newOrigin(aheadMillis);
-                this.first = new IdempotencyKey(origin.version(), origin.sinceNanos(), false, 1);
+                this.first = nodes.newOrigin(aheadMillis);
                 this.attempts = new WriteAttempts(first, false, timestamp -> timestamp + 1);
                 this.requests = requests;
             }

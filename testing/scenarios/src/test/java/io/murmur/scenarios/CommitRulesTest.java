@@ -106,10 +106,6 @@ class CommitRulesTest {
         }
     }
 
-    private static IdempotencyKey retryOf(IdempotencyKey first) {
-        return new IdempotencyKey(first.version(), first.sinceNanos(), true);
-    }
-
     @Test
     void commitChangesNothingIfAResultDiffers() {
         assertThat(counterAfterStaleRead(Mutant.NONE)).isZero();
@@ -182,7 +178,7 @@ class CommitRulesTest {
         assertThat(client.commit(0, 1, first, INCREMENT, GUARD_IS_ABSENT)).isInstanceOf(Committed.class);
         client.nodes.world().crash(MEMBERS.getFirst().id());
         client.update(GUARD, new AtomicOperation.Increment(1, ClientRequest.TTL_NONE));
-        Result result = client.commit(2, 1, retryOf(first), INCREMENT, GUARD_IS_ABSENT);
+        Result result = client.commit(2, 1, first.asRetry(), INCREMENT, GUARD_IS_ABSENT);
         assertThat(client.counter()).isEqualTo(1);
         return result;
     }
@@ -213,7 +209,7 @@ class CommitRulesTest {
         client.lockId = COPY_ID;
         IdempotencyKey first = client.nodes.newOrigin(0);
         client.update(GUARD, new AtomicOperation.Increment(1, ClientRequest.TTL_NONE));
-        assertThat(client.commit(1, 1, retryOf(first), INCREMENT, GUARD_IS_ABSENT))
+        assertThat(client.commit(1, 1, first.asRetry(), INCREMENT, GUARD_IS_ABSENT))
                 .isEqualTo(new Conflict(1));
         client.update(GUARD, new AtomicOperation.GetAndRemove());
         return client.commit(0, 1, first, INCREMENT, GUARD_IS_ABSENT);
@@ -224,7 +220,7 @@ class CommitRulesTest {
         Client client = new Client(Mutant.NONE);
         IdempotencyKey first = client.nodes.newOrigin(0);
         client.update(GUARD, new AtomicOperation.Increment(Long.MAX_VALUE, ClientRequest.TTL_NONE));
-        assertThat(client.commit(1, 1, retryOf(first), INCREMENT, increment(GUARD)))
+        assertThat(client.commit(1, 1, first.asRetry(), INCREMENT, increment(GUARD)))
                 .isEqualTo(new Conflict(1));
         client.update(GUARD, new AtomicOperation.GetAndRemove());
 
@@ -242,7 +238,7 @@ class CommitRulesTest {
     private static long counterAfterSupersededAttempt(Mutant mutant) {
         Client client = new Client(mutant);
         IdempotencyKey first = client.nodes.newOrigin(0);
-        client.commit(1, 1, retryOf(first), INCREMENT);
+        client.commit(1, 1, first.asRetry(), INCREMENT);
         client.commit(1, 2, client.nodes.newOrigin(0), INCREMENT);
         client.commit(0, 1, first, INCREMENT);
         return client.counter();
@@ -258,7 +254,7 @@ class CommitRulesTest {
             client.commit(0, new CommitId(new UUID(session, 1), 1), client.nodes.newOrigin(0), INCREMENT);
         }
 
-        client.commit(1, 1, retryOf(first), INCREMENT);
+        client.commit(1, 1, first.asRetry(), INCREMENT);
 
         assertThat(client.counter()).isEqualTo(mutant == Mutant.NONE ? 34 : 35);
     }

@@ -20,8 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Verifies that an isolated or late coordinator does not restamp a write that its client completes elsewhere. */
 class IsolatedCoordinatorTest {
@@ -34,25 +32,17 @@ class IsolatedCoordinatorTest {
 
     @Test
     void overwrittenValueDoesNotReturn() {
-        assertThat(new Cluster(Mutant.NONE).valueAfterCut()).isIn("latest", "unacknowledged");
+        assertThat(new Cluster().valueAfterCut()).isIn("latest", "unacknowledged");
     }
 
     @Test
-    void mutantRestoresOverwrittenValue() {
-        assertThat(new Cluster(QuorumMutants.RESTAMP_BEFORE_QUORUM_REPLIES).valueAfterCut())
-                .isEqualTo("overwritten");
+    void writeThatWaitedForTheClockCheckIsNotAppliedAgain() {
+        assertThat(new Cluster().valueAfterClockCheck()).isEqualTo("latest");
     }
 
-    @ParameterizedTest
-    @CsvSource({"NONE, latest", "IGNORE_WAIT_FOR_CLOCK_CHECK, overwritten"})
-    void writeThatWaitedForTheClockCheckIsNotAppliedAgain(Mutant mutant, String expected) {
-        assertThat(new Cluster(mutant).valueAfterClockCheck()).isEqualTo(expected);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"NONE, latest", "IGNORE_DELAY_OF_ATTEMPT, overwritten"})
-    void lateAttemptIsNotAppliedAgainWhileAReplicaIsDown(Mutant mutant, String expected) {
-        assertThat(new Cluster(mutant).valueAfterLateAttempt()).isEqualTo(expected);
+    @Test
+    void lateAttemptIsNotAppliedAgainWhileAReplicaIsDown() {
+        assertThat(new Cluster().valueAfterLateAttempt()).isEqualTo("latest");
     }
 
     private static final class Cluster {
@@ -60,8 +50,8 @@ class IsolatedCoordinatorTest {
         private final ThreeNodes nodes;
         private long lastId;
 
-        Cluster(Mutant mutant) {
-            nodes = ThreeNodes.start(mutant, SimulationProfile.HINTS_ALONE, message -> {
+        Cluster() {
+            nodes = ThreeNodes.start(Mutant.NONE, SimulationProfile.HINTS_ALONE, message -> {
                 ClientReply.One reply = (ClientReply.One) message;
                 results.put(reply.id(), reply.result());
             });
@@ -96,7 +86,7 @@ class IsolatedCoordinatorTest {
             nodes.world().run(Duration.ofMillis(100));
             Runnable heal = nodes.world().cut(Set.of(FIRST), Set.of(ISOLATED));
             IdempotencyKey origin = nodes.newOrigin(0);
-            put(FIRST, "overwritten", new IdempotencyKey(origin.version(), origin.sinceNanos(), true));
+            put(FIRST, "overwritten", origin.asRetry());
             assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);
             nodes.world().crash(FIRST);
             put(SECOND, "latest", nodes.newOrigin(1));
@@ -104,7 +94,10 @@ class IsolatedCoordinatorTest {
             nodes.world().run(Duration.ofSeconds(4));
 
             // A request does not show how long it was in a socket buffer, so the write appears to start now.
-            put(ISOLATED, "overwritten", new IdempotencyKey(origin.version(), nodes.deadline(Duration.ZERO), false));
+            put(
+                    ISOLATED,
+                    "overwritten",
+                    new IdempotencyKey(origin.version(), nodes.deadline(Duration.ZERO), false, origin.clientId()));
             lastResult();
             heal.run();
             nodes.world().start(FIRST);
@@ -117,7 +110,7 @@ class IsolatedCoordinatorTest {
             put(ISOLATED, "overwritten", origin);
             nodes.world().run(Duration.ofMillis(50));
 
-            put(FIRST, "overwritten", new IdempotencyKey(origin.version(), origin.sinceNanos(), true));
+            put(FIRST, "overwritten", origin.asRetry());
             assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);
             put(FIRST, "latest", nodes.newOrigin(0));
             assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);

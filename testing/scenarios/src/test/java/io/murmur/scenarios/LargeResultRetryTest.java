@@ -38,7 +38,7 @@ class LargeResultRetryTest {
         client.crashLastCoordinator();
         client.apply(set(THIRD), null);
 
-        ClientReply.Result result = client.attempt(operation, retryOf(origin));
+        ClientReply.Result result = client.attempt(operation, origin.asRetry());
 
         assertThat(client.read()).isEqualTo(THIRD);
         return result;
@@ -51,11 +51,11 @@ class LargeResultRetryTest {
         AtomicOperation operation =
                 new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
         IdempotencyKey delayed = client.newOrigin();
-        assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
+        assertResult(client.attempt(operation, delayed.asRetry()), false, FIRST);
         client.apply(set(SECOND), null);
 
         assertResult(client.attempt(operation, delayed), false, FIRST);
-        assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
+        assertResult(client.attempt(operation, delayed.asRetry()), false, FIRST);
         assertThat(client.read()).isEqualTo(SECOND);
     }
 
@@ -67,7 +67,7 @@ class LargeResultRetryTest {
         AtomicOperation operation =
                 new AtomicOperation.CompareAndSet(TypedValue.string(SECOND), TypedValue.string(THIRD), TTL_NONE);
         IdempotencyKey delayed = client.newOrigin();
-        assertResult(client.attempt(operation, retryOf(delayed)), false, FIRST);
+        assertResult(client.attempt(operation, delayed.asRetry()), false, FIRST);
         byte[] largest = value(4, PeerReply.MAX_RESULT_BYTES - 1);
         client.apply(set(largest), null);
         for (long bytes = 0; bytes < HeapShare.LARGE_RESULTS.of(HeapShare.AMPLE_HEAP_BYTES); bytes += largest.length) {
@@ -77,7 +77,7 @@ class LargeResultRetryTest {
         client.apply(set(SECOND), latest);
 
         assertUnknown(client.attempt(operation, delayed));
-        assertResult(client.attempt(set(SECOND), retryOf(latest)), true, largest);
+        assertResult(client.attempt(set(SECOND), latest.asRetry()), true, largest);
         assertThat(client.read()).isEqualTo(SECOND);
     }
 
@@ -89,7 +89,7 @@ class LargeResultRetryTest {
         IdempotencyKey origin = client.newOrigin();
 
         assertResult(client.attempt(set(FIRST), origin), true, tooLarge);
-        assertUnknown(client.attempt(set(FIRST), retryOf(origin)));
+        assertUnknown(client.attempt(set(FIRST), origin.asRetry()));
     }
 
     private static void assertResult(ClientReply.Result result, boolean isApplied, byte[] value) {
@@ -104,10 +104,6 @@ class LargeResultRetryTest {
                 .isInstanceOfSatisfying(
                         ClientReply.Failed.class,
                         failed -> assertThat(failed.failure().effect()).isEqualTo(Failure.Effect.UNKNOWN));
-    }
-
-    private static IdempotencyKey retryOf(IdempotencyKey first) {
-        return new IdempotencyKey(first.version(), first.sinceNanos(), true);
     }
 
     private static AtomicOperation set(byte[] value) {

@@ -108,7 +108,7 @@ class PagedStringRulesTest {
         resultOf(upload(cluster, content));
         IdempotencyKey retry = cluster.<IdempotencyKey>inProcess(writer(cluster), (process, callback) -> {
             Version id = new Version(process.engine().clock().wallMillis() << 16, new NodeId(9, 9));
-            callback.accept(new IdempotencyKey(id, process.monotonicNanos(), true));
+            callback.accept(new IdempotencyKey(id, process.monotonicNanos(), true, 9));
         });
         AtomicOperation operation = new AtomicOperation.CompareAndSet(TypedValue.string(content), FLAT, 0);
 

@@ -198,7 +198,7 @@ class QueueEvictionTest {
             cluster.apply(QUEUE, SEND);
             // A retry runs both phases, after which the key's changes prepare their next ballot.
             IdempotencyKey retry = new IdempotencyKey(
-                    cluster.version(Duration.ZERO), cluster.client.clock().monotonicNanos(), true);
+                    cluster.version(Duration.ZERO), cluster.client.clock().monotonicNanos(), true, 9);
             cluster.call(new ClientRequest.Delete(
                     cluster.nextId(), 0, cluster.deadline(), QUEUE, Consistency.SERIAL, false, false, retry));
         }

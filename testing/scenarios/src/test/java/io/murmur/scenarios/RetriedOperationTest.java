@@ -16,8 +16,8 @@ import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
 import io.murmur.simulation.register.RegisterAction;
 import io.murmur.simulation.register.RegisterOperation.Done;
+import io.murmur.simulation.register.RegisterOperation.NotDone;
 import io.murmur.simulation.register.RegisterOperation.Result;
-import io.murmur.simulation.register.RegisterOperation.Unknown;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +89,7 @@ class RetriedOperationTest {
         Client client = new Client(1, ExactlyOnceMutants.OMIT_KEY_HISTORY);
         client.run(PUT);
 
-        assertThat(client.incrementDuringPause()).isInstanceOf(Unknown.class);
+        assertThat(client.incrementDuringPause()).isEqualTo(new NotDone("superseded"));
     }
 
     @Test
@@ -121,9 +121,9 @@ class RetriedOperationTest {
         Result incrementDuringPause() {
             Version name = newName();
             REPLICAS.forEach(node -> world.stall(node, Duration.ofMillis(300)));
-            CompletableFuture<Result> first = send(0, INCREMENT, new IdempotencyKey(name, 0, false));
+            CompletableFuture<Result> first = send(0, INCREMENT, new IdempotencyKey(name, 0, false, ID.low()));
             world.run(Duration.ofMillis(100));
-            CompletableFuture<Result> retry = send(1, INCREMENT, new IdempotencyKey(name, 0, true));
+            CompletableFuture<Result> retry = send(1, INCREMENT, new IdempotencyKey(name, 0, true, ID.low()));
             await(first);
             return await(retry);
         }
@@ -131,10 +131,10 @@ class RetriedOperationTest {
         /** Increments, overwrites the sum, and returns the result of a retry of the increment. */
         Result retryAfterOverwrite() {
             Version name = newName();
-            assertThat(await(send(0, INCREMENT, new IdempotencyKey(name, 0, false))))
+            assertThat(await(send(0, INCREMENT, new IdempotencyKey(name, 0, false, ID.low()))))
                     .isEqualTo(new Done("1"));
             run(PUT);
-            return await(send(1, INCREMENT, new IdempotencyKey(name, 0, true)));
+            return await(send(1, INCREMENT, new IdempotencyKey(name, 0, true, ID.low())));
         }
 
         Result run(RegisterAction action) {

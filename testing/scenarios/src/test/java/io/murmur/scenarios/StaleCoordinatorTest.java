@@ -8,12 +8,9 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
-import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -92,10 +89,8 @@ class StaleCoordinatorTest {
         Cluster cluster = new Cluster(mutant);
         Key counter = Key.of(LOCK.cache(), "{lock}counter");
         AtomicOperation increment = new AtomicOperation.Increment(1, 0);
-        // The client's clock is ahead. Otherwise the coordinator would treat the late attempt as a retry.
-        IdempotencyKey now = cluster.newOrigin();
-        IdempotencyKey first = new IdempotencyKey(now.version().later(300), now.sinceNanos(), false);
-        IdempotencyKey retry = new IdempotencyKey(first.version(), first.sinceNanos(), true);
+        IdempotencyKey first = cluster.newOrigin();
+        IdempotencyKey retry = first.asRetry();
         cluster.withoutCoordinator(() -> cluster.change(MEMBERS.getLast(), counter, increment, retry));
         // A repair carries the cell but not the operation's ID, so only the peers can detect the duplicate.
         cluster.repairCoordinator(counter);
@@ -104,28 +99,6 @@ class StaleCoordinatorTest {
         ClientReply.Changed result = cluster.change(MEMBERS.getFirst(), counter, increment, first);
 
         assertThat(Objects.requireNonNull(result.value()).bytes()).asString().isEqualTo(expectedCount);
-    }
-
-    /** The test is a coordinator of release 0.2.0, which skips the prepare phase without searching the ancestry. */
-    @ParameterizedTest
-    @ValueSource(strings = {"NONE", "ACCEPT_KNOWN_OPERATION"})
-    void peerRejectsKnownOperationBeforeClusterVersion6(Mutant mutant) {
-        Cluster cluster = new Cluster(mutant, RING.withVersion(ClusterVersion.V5));
-        Member peer = MEMBERS.getLast();
-        IdempotencyKey retry = cluster.newOrigin().asRetry();
-        cluster.change(peer, LOCK, new AtomicOperation.Increment(1, 0), retry);
-        Cell once = cluster.storedCell(peer, LOCK);
-        Cell twice = TransactionCluster.counter(2, once.version().later(100));
-        PeerReply.ProposalRecord link = new PeerReply.ProposalRecord(
-                twice.version(), once.version(), List.of(new PeerReply.AppliedOperation(retry.version(), true, null)));
-
-        Message reply = cluster.send(
-                peer,
-                new PeerRequest.Accept(
-                        0, RING.epoch(), cluster.deadline(), LOCK, twice, List.of(link), null, Digest.of(once)));
-
-        assertThat(reply)
-                .isInstanceOf(mutant == Mutant.NONE ? PeerReply.BallotRejected.class : PeerReply.Accepted.class);
     }
 
     /** Returns a cluster in which only the coordinator lacks the lock. */
@@ -143,11 +116,7 @@ class StaleCoordinatorTest {
         private long lastId;
 
         Cluster(Mutant mutant) {
-            this(mutant, RING);
-        }
-
-        Cluster(Mutant mutant, Ring ring) {
-            nodes = ThreeNodes.start(mutant, SimulationProfile.HINTS_ALONE, ring, replies::add);
+            nodes = ThreeNodes.start(mutant, SimulationProfile.HINTS_ALONE, replies::add);
         }
 
         void storeLock(List<Member> replicas) {

@@ -13,11 +13,12 @@ import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** A running simulated cluster of three replicas, and one client that sends raw messages. */
-record ThreeNodes(World world, ClientEnvironment client) {
+record ThreeNodes(World world, ClientEnvironment client, AtomicLong lastClientId) {
 
     static final List<Member> MEMBERS = IntStream.rangeClosed(1, 3)
             .mapToObj(n -> new Member(new NodeId(n, n), "node" + n, "host" + n, 7000, "region", "zone", 1))
@@ -39,18 +40,19 @@ record ThreeNodes(World world, ClientEnvironment client) {
         ClientEnvironment client = world.addClient(CLIENT, "client", (from, reply) -> onReply.accept(reply));
         world.startAll();
         world.run(Duration.ofSeconds(3));
-        return new ThreeNodes(world, client);
+        return new ThreeNodes(world, client, new AtomicLong());
     }
 
     void send(NodeId node, Message request) {
         client.network().send(node, request);
     }
 
-    /** Returns the idempotency key of a first attempt, from a client whose clock is ahead by the given time. */
+    /** Returns the idempotency key of a first attempt, from a new client whose clock is ahead by the given time. */
     IdempotencyKey newOrigin(long aheadMillis) {
         long timestamp =
                 Version.before(client.clock().wallMillis() + aheadMillis).timestamp();
-        return new IdempotencyKey(new Version(timestamp, CLIENT), client.clock().monotonicNanos(), false);
+        return new IdempotencyKey(
+                new Version(timestamp, CLIENT), client.clock().monotonicNanos(), false, lastClientId.incrementAndGet());
     }
 
     long deadline(Duration timeout) {

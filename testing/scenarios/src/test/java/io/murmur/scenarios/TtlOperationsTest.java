@@ -50,7 +50,7 @@ class TtlOperationsTest {
         IdempotencyKey first = client.newOrigin();
         assertThat(client.apply(touch, first).value()).isEqualTo(TypedValue.string(LARGE));
         client.apply(new AtomicOperation.Expire(ClientRequest.TTL_NONE), null);
-        client.apply(touch, new IdempotencyKey(first.version(), first.sinceNanos(), true));
+        client.apply(touch, first.asRetry());
         return isPresentAfterTtl(client);
     }
 

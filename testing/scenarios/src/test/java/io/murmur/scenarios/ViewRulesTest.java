@@ -50,10 +50,10 @@ class ViewRulesTest {
         ViewOperation increment = ViewOperation.of(Opcode.MAP_INCREMENT, List.of(fields.get(100)), 1);
         IdempotencyKey first = client.newOrigin();
         List<ClientReply.Result> results = new ArrayList<>();
-        results.add(client.attempt(increment, retryOf(first)));
+        results.add(client.attempt(increment, first.asRetry()));
         results.add(client.attempt(increment, first));
         client.crashLastCoordinator();
-        results.add(client.attempt(increment, retryOf(first)));
+        results.add(client.attempt(increment, first.asRetry()));
         results.add(client.attempt(increment, null));
         return results.stream().map(result -> ((Elements) result).number()).toList();
     }
@@ -66,7 +66,7 @@ class ViewRulesTest {
         ClientReply.Result first = client.attempt(RECEIVE, origin);
         client.crashLastCoordinator();
 
-        assertThat(client.attempt(RECEIVE, retryOf(origin)))
+        assertThat(client.attempt(RECEIVE, origin.asRetry()))
                 .usingRecursiveComparison()
                 .isEqualTo(first);
         assertThat(run(client, RECEIVE).elements()).hasSize(5);
@@ -180,7 +180,7 @@ class ViewRulesTest {
             ClientReply.Result first = client.attempt(pop, origin);
             client.crashLastCoordinator();
 
-            assertThat(client.attempt(pop, retryOf(origin)))
+            assertThat(client.attempt(pop, origin.asRetry()))
                     .usingRecursiveComparison()
                     .isEqualTo(first);
             assertThat(run(client, pop).elements()).hasSize(50);
@@ -207,7 +207,7 @@ class ViewRulesTest {
         assertThat(client.attempt(store, origin)).isInstanceOf(Elements.class);
         client.crashLastCoordinator();
         assertThat(run(client, fill).number()).isEqualTo(200);
-        assertThat(client.attempt(store, retryOf(origin))).isInstanceOf(Elements.class);
+        assertThat(client.attempt(store, origin.asRetry())).isInstanceOf(Elements.class);
         return run(client, ViewOperation.of(Opcode.SET_SIZE, List.of())).number();
     }
 
@@ -300,9 +300,5 @@ class ViewRulesTest {
         ClientReply.Result result = client.attempt(operation, null);
         assertThat(result).isInstanceOf(Elements.class);
         return (Elements) result;
-    }
-
-    private static IdempotencyKey retryOf(IdempotencyKey first) {
-        return new IdempotencyKey(first.version(), first.sinceNanos(), true);
     }
 }

@@ -208,7 +208,7 @@ final class TranscriptFormatter {
                 "Promised, holding " + of(promised.cell()) + (promised.settled() ? "" : ", not settled");
             case PeerReply.Accepted ignored -> "Accepted";
             case PeerReply.ParentMissing ignored -> "ParentMissing";
-            case PeerReply.DuplicateWrite duplicate -> "Recalled " + of(duplicate.version());
+            case PeerReply.DuplicateWrite ignored -> "DuplicateWrite";
             case PeerReply.BallotRejected rejected -> "BallotRejected for " + of(rejected.version());
             case PeerReply.Refused refused -> "Refused " + of(refused.failure());
         };

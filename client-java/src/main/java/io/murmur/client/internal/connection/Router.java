@@ -306,10 +306,9 @@ public final class Router implements Link.Listener {
                                     + " could be reached in time",
                             call.effect()));
         } else {
-            Ring ring = known.ring();
-            if (call.needsVersion() && ring != null) {
+            if (call.needsVersion() && known.ring() != null) {
                 Version version = call.has(ATOMIC) ? versions.nextOperationId(now) : versions.nextCellVersion(now);
-                IdempotencyKey origin = new IdempotencyKey(version, now, false, versions.clientId(ring));
+                IdempotencyKey origin = new IdempotencyKey(version, now, false, versions.clientId());
                 call.assignVersion(
                         new WriteAttempts(origin, call.has(ATOMIC), versions.restamper(clock::monotonicNanos)));
             }

@@ -2,8 +2,6 @@ package io.murmur.client.internal.connection;
 
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
@@ -44,9 +42,9 @@ final class VersionGenerator {
         this.sequence = new Sequence();
     }
 
-    /** Returns the client id for a write that starts with the given ring. It is 0 before cluster version 6. */
-    long clientId(Ring ring) {
-        return ring.version() < ClusterVersion.V6 ? 0 : sequence.clientId;
+    /** Returns the client id for a write that starts now. It is never 0. */
+    long clientId() {
+        return sequence.clientId;
     }
 
     /** Synchronizes with the cluster time that a node has just reported. */

@@ -20,8 +20,6 @@ import io.murmur.client.internal.options.DefaultConsistencyLevel;
 import io.murmur.client.internal.options.DefaultRequestOptions;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -89,12 +87,9 @@ final class TransactionRequests {
         ticket.joinIfQueued(new ConflictQueues.Subject(key, null));
     }
 
-    /** Asks the nodes to keep the keys of the following commits locked after a conflict, if all of them can. */
+    /** Asks the nodes to keep the keys of the following commits locked after a conflict. */
     void keepLocksAfterConflicts() {
-        Ring ring = requests.router().ring();
-        if (ring != null && ring.version() >= ClusterVersion.V6) {
-            lockId = UUID.randomUUID().getLeastSignificantBits();
-        }
+        lockId = UUID.randomUUID().getLeastSignificantBits();
     }
 
     /** Returns whether reads must use {@link #get} or {@link #preview}, which do not wait for the locks. */

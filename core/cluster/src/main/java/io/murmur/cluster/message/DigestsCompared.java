@@ -1,6 +1,5 @@
 package io.murmur.cluster.message;
 
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.As;
@@ -14,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param matching the reads that found the expected digest in a cell that is not
  *     {@linkplain PeerReply.SettledState#UNSETTLED unsettled}
  * @param others the reads that get individual replies
- * @param times the change times of the matching reads, in order; null before cluster version 6
+ * @param times the change times of the matching reads, in order; null if the replica records none
  */
-@Wire({DigestsCompared.TYPE_PLAIN, DigestsCompared.TYPE_WITH_TIMES})
+@Wire(49)
 public record DigestsCompared(
         long id,
         long epoch,
@@ -24,21 +23,9 @@ public record DigestsCompared(
         @Fixed long others,
         @As("times of matches") @Nullable ChangeTimes times)
         implements PeerMessage, Message.Reply {
-    public static final int TYPE_PLAIN = 49;
-    public static final int TYPE_WITH_TIMES = 126;
 
     /** Returns the change time of a matching read, or null if it is unknown. */
     public @Nullable ChangeTimes timesOf(int read) {
         return times == null ? null : times.only(Long.bitCount(matching & ((1L << read) - 1)));
-    }
-
-    @Override
-    public int sinceVersion() {
-        return times == null ? ClusterVersion.V5 : ClusterVersion.V6;
-    }
-
-    /** Returns the code of the wire format that this message needs. */
-    public int typeCode() {
-        return times == null ? TYPE_PLAIN : TYPE_WITH_TIMES;
     }
 }

@@ -2,7 +2,6 @@ package io.murmur.cluster.message;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.schema.Wire;
@@ -27,10 +26,5 @@ public record ForwardedOperation(
     @Override
     public List<Key> orderingKeys() {
         return List.of(key);
-    }
-
-    @Override
-    public int sinceVersion() {
-        return ClusterVersion.V6;
     }
 }

@@ -2,7 +2,6 @@ package io.murmur.cluster.message;
 
 import io.murmur.model.Cell;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.As;
@@ -21,9 +20,4 @@ public record ForwardedResult(
         long epoch,
         @Nullable Version version,
         @Nullable Cell value,
-        @As("byte") int holders) implements PeerMessage, Message.Reply {
-    @Override
-    public int sinceVersion() {
-        return ClusterVersion.V6;
-    }
-}
+        @As("byte") int holders) implements PeerMessage, Message.Reply {}

@@ -3,11 +3,11 @@ package io.murmur.cluster.message;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.schema.Wire;
+import io.murmur.protocol.schema.Wire.As;
 import io.murmur.protocol.schema.Wire.Max;
 import io.murmur.protocol.schema.Wire.Size;
 import java.util.ArrayList;
@@ -30,14 +30,11 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
     record WriteReply(long id, long epoch, @Nullable Version superseding) implements PeerReply {}
 
     /**
-     * Reports that the replica stores a newer cell and has, or may have, already received this write with another
-     * version. This is not an acknowledgement.
-     *
-     * @param version the restamped version with which the write arrived earlier, and which the coordinator must
-     *     continue to use; null if the replica no longer knows whether the write preceded the newer cell
+     * Reports that the replica stores a newer cell, and no longer knows whether it acknowledged this retried write
+     * before. This is not an acknowledgement.
      */
     @Wire(48)
-    record DuplicateWrite(long id, long epoch, @Nullable Version version) implements PeerReply {}
+    record DuplicateWrite(long id, long epoch) implements PeerReply {}
 
     /** Acknowledges that a hint is durable. */
     @Wire(44)
@@ -65,11 +62,6 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         public ReadReply(long id, long epoch, @Nullable Cell cell) {
             this(id, epoch, cell, SettledState.SETTLED);
         }
-
-        @Override
-        public int sinceVersion() {
-            return times == null ? ClusterVersion.V5 : ClusterVersion.V6;
-        }
     }
 
     /**
@@ -82,8 +74,8 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         /** The cell was stored after a higher ballot was promised. */
         UNSETTLED,
         /**
-         * The replica no longer knows whether the cell or the promise came first. From cluster version 6, the cell is
-         * settled unless it is a page or stands for a range tombstone.
+         * The replica no longer knows whether the cell or the promise came first. The cell is settled unless it is a
+         * page or stands for a range tombstone.
          */
         FORGOTTEN
     }
@@ -110,11 +102,6 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
         public DigestReply(long id, long epoch, @Nullable Digest digest) {
             this(id, epoch, digest, SettledState.SETTLED);
         }
-
-        @Override
-        public int sinceVersion() {
-            return times == null ? ClusterVersion.V5 : ClusterVersion.V6;
-        }
     }
 
     /**
@@ -122,7 +109,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param cell the replica's cell at the time of the promise, or null if absent
      * @param settled whether the cell is {@link SettledState#SETTLED}
-     * @param links the known ancestry of cells, newest first; at most {@link #MAX_LINKS} entries
+     * @param links the known ancestry of cells, newest first
      * @param applied the queried operations that were applied in the cell or one of its ancestors
      * @param forgotten the queried operations whose outcome the replica no longer knows
      * @param history evidence about retried operations and in-doubt proposals from before the last plain write
@@ -133,10 +120,10 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
             long epoch,
             @Nullable Cell cell,
             boolean settled,
-            List<ProposalRecord> links,
+            @Size(MAX_LINKS) List<ProposalRecord> links,
             List<AppliedOperation> applied,
-            List<Version> forgotten,
-            History history)
+            @Size(PeerRequest.MAX_OPERATIONS) List<Version> forgotten,
+            @As("history") History history)
             implements PeerReply {
 
         /** Creates a reply without information about retried operations. */
@@ -150,13 +137,12 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      *
      * @param lastPlainWrite the version of the plain write, clear or eviction at which the ancestry of the replica's
      *     cell ends, or null if unknown
-     * @param notApplied at most {@link PeerRequest#MAX_OPERATIONS} entries; the replica has no evidence about other
-     *     operations
+     * @param notApplied the replica has no evidence about other operations
      * @param acknowledged null unless the proposer has an in-doubt proposal, and the replica's records reach back to it
      */
     record History(
             @Nullable Version lastPlainWrite,
-            List<NotApplied> notApplied,
+            @Size(PeerRequest.MAX_OPERATIONS) List<NotApplied> notApplied,
             @Nullable AcknowledgedCells acknowledged) {
 
         /** The history of a replica that has no evidence about any operation. */
@@ -192,12 +178,7 @@ public sealed interface PeerReply extends PeerMessage, Message.Reply {
      * {@linkplain PeerRequest.Accept#hasDelta delta}. This is neither an acknowledgement nor a rejection.
      */
     @Wire(96)
-    record ParentMissing(long id, long epoch) implements PeerReply {
-        @Override
-        public int sinceVersion() {
-            return ClusterVersion.V6;
-        }
-    }
+    record ParentMissing(long id, long epoch) implements PeerReply {}
 
     /**
      * Reports that the replica has promised a higher ballot or stores a newer cell. A Prepare or Accept had no effect

@@ -6,7 +6,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
@@ -52,11 +51,6 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
         public Write(long id, long epoch, long deadlineNanos, Key key, Cell cell) {
             this(id, epoch, deadlineNanos, key, cell, null);
         }
-
-        @Override
-        public int sinceVersion() {
-            return IdempotencyKey.sinceVersion(origin);
-        }
     }
 
     /**
@@ -94,12 +88,12 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      *
      * @param since also requests the ancestry of cells newer than this version, and the {@link
      *     PeerReply.AcknowledgedCells} if it is below the ballot; null for neither
-     * @param operations retried operations for which the replica reports whether they were applied; at most
-     *     {@link #MAX_OPERATIONS}
+     * @param operations the ids of operations, or the versions of proposals, for which the replica reports whether its
+     *     cell includes them
      * @param priority asks the replica to reserve the key for the sender, which keeps losing conflicts; null for no
      *     reservation. It is the first ballot that lost, and the lowest is served first.
      */
-    @Wire({Prepare.TYPE_PLAIN, Prepare.TYPE_WITH_PRIORITY})
+    @Wire(34)
     record Prepare(
             long id,
             long epoch,
@@ -107,11 +101,9 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             Key key,
             Version ballot,
             @Nullable Version since,
-            @Size(MAX_OPERATIONS) List<IdempotencyKey> operations,
-            @As("priority") @Nullable Version priority)
+            @Size(MAX_OPERATIONS) List<Version> operations,
+            @Nullable Version priority)
             implements PeerRequest {
-        public static final int TYPE_PLAIN = 34;
-        public static final int TYPE_WITH_PRIORITY = 29;
 
         /**
          * Returns whether this request only asks for the ancestry. No ballot is below {@link Version#ZERO}, so any node
@@ -121,22 +113,9 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             return ballot.equals(Version.ZERO);
         }
 
-        /** Creates a Prepare that queries no retried operations. */
+        /** Creates a Prepare that queries no operations. */
         public Prepare(long id, long epoch, long deadlineNanos, Key key, Version ballot, @Nullable Version since) {
             this(id, epoch, deadlineNanos, key, ballot, since, List.of(), null);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return operations.stream()
-                    .mapToInt(IdempotencyKey::sinceVersion)
-                    .max()
-                    .orElse(ClusterVersion.V5);
-        }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            return priority == null ? TYPE_PLAIN : TYPE_WITH_PRIORITY;
         }
     }
 
@@ -154,9 +133,8 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
      *     promises the ballot, and accepts only if it has no newer cell.
      * @param isBlind whether the proposal has only puts and deletes. The replica then uses the durability of the cache,
      *     and compares only the version of the basis, which may be an upper bound.
-     * @param isCompact whether to use the shorter wire format of cluster version 6; always true for a blind proposal
      */
-    @Wire({Accept.TYPE_PLAIN, Accept.TYPE_CONDITIONAL, Accept.TYPE_COMPACT})
+    @Wire(35)
     record Accept(
             long id,
             long epoch,
@@ -166,17 +144,8 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
             List<PeerReply.ProposalRecord> links,
             @Nullable Version next,
             @Nullable Digest basis,
-            boolean isBlind,
-            boolean isCompact)
+            boolean isBlind)
             implements Store {
-        public static final int TYPE_PLAIN = 35;
-        public static final int TYPE_CONDITIONAL = 39;
-        public static final int TYPE_COMPACT = 99;
-
-        /** Selects the compact format for a blind proposal, which has no other. */
-        public Accept {
-            isCompact |= isBlind;
-        }
 
         /** Creates a request whose cell may depend on the previous value. */
         public Accept(
@@ -188,35 +157,22 @@ public sealed interface PeerRequest extends PeerMessage, Message.Request {
                 List<PeerReply.ProposalRecord> links,
                 @Nullable Version next,
                 @Nullable Digest basis) {
-            this(id, epoch, deadlineNanos, key, cell, links, next, basis, false, false);
+            this(id, epoch, deadlineNanos, key, cell, links, next, basis, false);
         }
 
         /** Returns this request without its condition. */
         public Accept unconditional() {
-            return new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind, isCompact);
+            return new Accept(id, epoch, deadlineNanos, key, cell, links, next, null, isBlind);
         }
 
         /** Returns this request with another cell. */
         public Accept withCell(Cell newCell) {
-            return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, basis, isBlind, isCompact);
+            return new Accept(id, epoch, deadlineNanos, key, newCell, links, next, basis, isBlind);
         }
 
         /** Returns whether the cell's value is a delta from the parent cell, which the first link names. */
         public boolean hasDelta() {
             return cell instanceof Cell.Live live && live.kind() == TypedValue.Kind.DELTA;
-        }
-
-        @Override
-        public int sinceVersion() {
-            return isCompact || hasDelta() ? ClusterVersion.V6 : ClusterVersion.V5;
-        }
-
-        /** Returns the code of the wire format that this message needs. */
-        public int typeCode() {
-            if (isCompact) {
-                return TYPE_COMPACT;
-            }
-            return basis == null ? TYPE_PLAIN : TYPE_CONDITIONAL;
         }
     }
 }

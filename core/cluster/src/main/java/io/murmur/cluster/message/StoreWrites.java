@@ -1,7 +1,6 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.schema.Wire;
 import java.util.List;
@@ -22,10 +21,5 @@ public record StoreWrites(long id, long epoch, long deadlineNanos, List<PeerRequ
     @Override
     public List<Key> orderingKeys() {
         return writes.stream().map(PeerRequest::key).toList();
-    }
-
-    @Override
-    public int sinceVersion() {
-        return writes.stream().mapToInt(PeerRequest::sinceVersion).max().orElse(ClusterVersion.V5);
     }
 }

@@ -6,7 +6,6 @@ import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.Fixed;
@@ -51,11 +50,6 @@ public sealed interface TransactionMessage extends PeerMessage {
         public List<Key> orderingKeys() {
             return requests.stream().map(PeerRequest::key).toList();
         }
-
-        @Override
-        public int sinceVersion() {
-            return requests.stream().mapToInt(PeerRequest::sinceVersion).max().orElse(ClusterVersion.V5);
-        }
     }
 
     /**
@@ -71,13 +65,7 @@ public sealed interface TransactionMessage extends PeerMessage {
             Version owner,
             LockAction action,
             @Size(Slots.COUNT) @Max(Slots.COUNT - 1) List<Integer> slots)
-            implements TransactionMessage, Message.Request {
-
-        @Override
-        public int sinceVersion() {
-            return action == LockAction.UNLOCK_UNCHANGED_KEEPING_PROMISES ? ClusterVersion.V6 : ClusterVersion.V5;
-        }
-    }
+            implements TransactionMessage, Message.Request {}
 
     /**
      * Answers some {@link Requests}. Without replies, it answers a renewal or reports contention.
@@ -95,11 +83,6 @@ public sealed interface TransactionMessage extends PeerMessage {
 
         public Replies(long id, long epoch, List<PeerReply> replies, Contention contention) {
             this(id, epoch, replies, contention, List.of());
-        }
-
-        @Override
-        public int sinceVersion() {
-            return replies.stream().mapToInt(PeerReply::sinceVersion).max().orElse(ClusterVersion.V5);
         }
     }
 

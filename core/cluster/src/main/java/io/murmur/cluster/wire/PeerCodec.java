@@ -1,7 +1,6 @@
 package io.murmur.cluster.wire;
 
 import io.murmur.cluster.message.Ballot;
-import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -29,21 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the parts of messages between nodes that do not follow the rules of {@link Wire}. */
 final class PeerCodec {
-    // The flags of a compact proposal.
+    // The flags of a proposal.
     private static final int IS_CONDITIONAL = 1;
     private static final int HAS_IMPLIED_LINK = 2;
     private static final int IS_BLIND = 4;
-
-    // The flags of a promise.
-    private static final int IS_SETTLED = 1;
-    private static final int HAS_ACKNOWLEDGED_CELLS = 2;
-
-    /** A flag in the byte of a settled state. */
-    private static final int HAS_CHANGE_TIMES = 0x40;
-
-    /** The list index is the wire code, so only append entries. */
-    private static final List<PeerReply.SettledState> SETTLED_STATES =
-            List.of(PeerReply.SettledState.SETTLED, PeerReply.SettledState.UNSETTLED, PeerReply.SettledState.FORGOTTEN);
 
     private PeerCodec() {}
 
@@ -76,43 +64,8 @@ final class PeerCodec {
                 FieldCodec.readList(in, PeerCalls.MAX_PARTS, from -> PeerFormat.readPeerRequestStore(from, now)));
     }
 
-    static void writePriority(WireWriter out, @Nullable Version priority) {
-        if (priority != null) {
-            CellCodec.writeVersion(out, priority);
-        }
-    }
-
-    @Wire.Reader("priority")
-    static @Nullable Version readPriority(WireReader in, int typeCode) {
-        return typeCode == PeerRequest.Prepare.TYPE_PLAIN ? null : CellCodec.readVersion(in);
-    }
-
+    /** Writes a proposal. Its only link usually leads from the cell to the basis, and is then abbreviated. */
     static void writeAccept(WireWriter out, PeerRequest.Accept accept) {
-        if (accept.isCompact()) {
-            writeCompactAccept(out, accept);
-            return;
-        }
-        writeLinks(out, accept.links());
-        FieldCodec.writeOptionalVersion(out, accept.next());
-        if (accept.basis() != null) {
-            CellCodec.writeDigest(out, accept.basis());
-        }
-    }
-
-    @Wire.Reader
-    static PeerRequest.Accept readAccept(
-            WireReader in, int typeCode, long id, long epoch, long deadlineNanos, Key key, Cell cell) {
-        if (typeCode == PeerRequest.Accept.TYPE_COMPACT) {
-            return readCompactAccept(in, id, epoch, deadlineNanos, key, cell);
-        }
-        List<PeerReply.ProposalRecord> links = readLinks(in);
-        Version next = FieldCodec.readOptionalVersion(in);
-        Digest basis = typeCode == PeerRequest.Accept.TYPE_PLAIN ? null : CellCodec.readDigest(in);
-        return new PeerRequest.Accept(id, epoch, deadlineNanos, key, cell, links, next, basis);
-    }
-
-    /** Writes a compact proposal. Its only link usually leads from the cell to the basis, and is then abbreviated. */
-    private static void writeCompactAccept(WireWriter out, PeerRequest.Accept accept) {
         Digest basis = accept.basis();
         List<PeerReply.ProposalRecord> links = accept.links();
         boolean hasImpliedLink = basis != null
@@ -133,8 +86,8 @@ final class PeerCodec {
         FieldCodec.writeOptionalVersion(out, accept.next());
     }
 
-    private static PeerRequest.Accept readCompactAccept(
-            WireReader in, long id, long epoch, long deadline, Key key, Cell cell) {
+    @Wire.Reader
+    static PeerRequest.Accept readAccept(WireReader in, long id, long epoch, long deadlineNanos, Key key, Cell cell) {
         int flags = in.readByte();
         boolean isConditional = (flags & IS_CONDITIONAL) != 0;
         if ((flags & ~(IS_BLIND | (isConditional ? IS_CONDITIONAL | HAS_IMPLIED_LINK : 0))) != 0) {
@@ -147,96 +100,31 @@ final class PeerCodec {
         return new PeerRequest.Accept(
                 id,
                 epoch,
-                deadline,
+                deadlineNanos,
                 key,
                 cell,
                 links,
                 FieldCodec.readOptionalVersion(in),
                 basis,
-                (flags & IS_BLIND) != 0,
-                true);
+                (flags & IS_BLIND) != 0);
     }
 
     private static @Nullable Version parentOf(Digest basis) {
         return basis.equals(Digest.ABSENT) ? null : basis.version();
     }
 
-    static void writeReadReply(WireWriter out, PeerReply.ReadReply reply) {
-        writeCellState(out, reply.settledState(), reply.times());
-    }
-
-    @Wire.Reader
-    static PeerReply.ReadReply readReadReply(WireReader in, long id, long epoch, @Nullable Cell cell) {
-        int state = in.readByte();
-        return new PeerReply.ReadReply(id, epoch, cell, settledState(state), readTimes(state, in));
-    }
-
-    static void writeDigestReply(WireWriter out, PeerReply.DigestReply reply) {
-        writeCellState(out, reply.settledState(), reply.times());
-    }
-
-    @Wire.Reader
-    static PeerReply.DigestReply readDigestReply(WireReader in, long id, long epoch, @Nullable Digest digest) {
-        int state = in.readByte();
-        return new PeerReply.DigestReply(id, epoch, digest, settledState(state), readTimes(state, in));
-    }
-
-    private static void writeCellState(WireWriter out, PeerReply.SettledState state, @Nullable ChangeTimes times) {
-        out.writeByte(SETTLED_STATES.indexOf(state) | (times == null ? 0 : HAS_CHANGE_TIMES));
-        if (times != null) {
-            ClockCodec.writeTimes(out, times);
+    /** Writes the usual empty history as one byte. */
+    static void writeHistory(WireWriter out, PeerReply.History history) {
+        boolean isEmpty = history.equals(PeerReply.History.NONE);
+        FieldCodec.writeBoolean(out, isEmpty);
+        if (!isEmpty) {
+            PeerFormat.writePeerReplyHistory(out, history);
         }
     }
 
-    private static @Nullable ChangeTimes readTimes(int state, WireReader in) {
-        return (state & HAS_CHANGE_TIMES) == 0 ? null : ClockCodec.readTimes(in, 1);
-    }
-
-    private static PeerReply.SettledState settledState(int state) {
-        int code = state & ~HAS_CHANGE_TIMES;
-        if (code < 0 || code >= SETTLED_STATES.size()) {
-            throw new MalformedException("unknown settled state: " + code);
-        }
-        return SETTLED_STATES.get(code);
-    }
-
-    static void writePromised(WireWriter out, PeerReply.Promised promise) {
-        PeerReply.History history = promise.history();
-        out.writeByte(
-                (promise.settled() ? IS_SETTLED : 0) | (history.acknowledged() == null ? 0 : HAS_ACKNOWLEDGED_CELLS));
-        writeLinks(out, promise.links());
-        writeOperations(out, promise.applied());
-        FieldCodec.writeList(out, promise.forgotten(), PeerRequest.MAX_OPERATIONS, CellCodec::writeVersion);
-        FieldCodec.writeOptionalVersion(out, history.lastPlainWrite());
-        FieldCodec.writeList(
-                out, history.notApplied(), PeerRequest.MAX_OPERATIONS, PeerFormat::writePeerReplyNotApplied);
-        if (history.acknowledged() != null) {
-            PeerFormat.writePeerReplyAcknowledgedCells(out, history.acknowledged());
-        }
-    }
-
-    @Wire.Reader
-    static PeerReply.Promised readPromised(WireReader in, long id, long epoch, @Nullable Cell cell) {
-        int flags = in.readByte();
-        if ((flags & ~(IS_SETTLED | HAS_ACKNOWLEDGED_CELLS)) != 0) {
-            throw new MalformedException("unknown flags in a promise: " + flags);
-        }
-        return new PeerReply.Promised(
-                id,
-                epoch,
-                cell,
-                (flags & IS_SETTLED) != 0,
-                readLinks(in),
-                readOperations(in),
-                FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, CellCodec::readVersion),
-                readHistory(in, (flags & HAS_ACKNOWLEDGED_CELLS) != 0));
-    }
-
-    private static PeerReply.History readHistory(WireReader in, boolean hasAcknowledgedCells) {
-        return new PeerReply.History(
-                FieldCodec.readOptionalVersion(in),
-                FieldCodec.readList(in, PeerRequest.MAX_OPERATIONS, PeerFormat::readPeerReplyNotApplied),
-                hasAcknowledgedCells ? PeerFormat.readPeerReplyAcknowledgedCells(in) : null);
+    @Wire.Reader("history")
+    static PeerReply.History readHistory(WireReader in) {
+        return in.readBoolean() ? PeerReply.History.NONE : PeerFormat.readPeerReplyHistory(in);
     }
 
     private static void writeLinks(WireWriter out, List<PeerReply.ProposalRecord> links) {

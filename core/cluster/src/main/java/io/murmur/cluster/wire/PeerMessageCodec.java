@@ -11,7 +11,6 @@ import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Clock;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Handshake;
@@ -35,9 +34,8 @@ import java.util.Arrays;
             AdvertisedPorts.class,
             EndpointLoad.Vitals.class,
             ExternalAddress.class,
-            PeerReply.AcknowledgedCells.class,
             PeerReply.AppliedOperation.class,
-            PeerReply.NotApplied.class,
+            PeerReply.History.class,
             PeerReply.ProposalRecord.class,
             PeerRequest.Store.class,
             SyncReply.KeySetDigest.class,
@@ -57,7 +55,7 @@ import java.util.Arrays;
         })
 public final class PeerMessageCodec extends MessageCodec {
 
-    /** The byte that precedes a compressed body, from cluster version 6. No type code is negative. */
+    /** The byte that precedes a compressed body. No type code is negative. */
     private static final int COMPRESSED = -1;
 
     private static final int MIN_COPY_BYTES = 4;
@@ -77,10 +75,10 @@ public final class PeerMessageCodec extends MessageCodec {
         int start = out.size();
         int lengthBefore = out.length();
         PeerFormat.writeMessage(out, message, headerCodec);
-        // The requests of a transaction repeat the same few versions for each key. A larger body is mostly values.
-        if (message instanceof TransactionMessage.Requests
+        // The proposals of a transaction repeat the same few versions for each key. A larger body is mostly values.
+        if (message instanceof TransactionMessage.Requests batch
                 && out.length() - lengthBefore <= MAX_UNCHUNKED_BYTES
-                && message.sinceVersion() >= ClusterVersion.V6) {
+                && batch.requests().stream().anyMatch(PeerRequest.Accept.class::isInstance)) {
             byte[] body = Arrays.copyOfRange(out.array(), start, out.size());
             out.truncate(start);
             out.writeByte(COMPRESSED);

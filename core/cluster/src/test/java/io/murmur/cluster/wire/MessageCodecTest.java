@@ -80,14 +80,26 @@ class MessageCodecTest {
     }
 
     @Test
+    void rejectsClientRequestWithoutClientId() {
+        IdempotencyKey origin = IdempotencyKey.ofNode(new Version(7, new NodeId(1, 2)), Messages.NOW_NANOS);
+        byte[] frame = frame(
+                new ClientRequest.Delete(1, 1, Messages.NOW_NANOS, Key.of("cache", "key"), null, false, false, origin));
+
+        assertThatThrownBy(() -> receiver.read(frame))
+                .isInstanceOf(MalformedException.class)
+                .hasMessageContaining("no client id");
+    }
+
+    @Test
     void encodesOriginTimeAsAge() {
-        IdempotencyKey origin = new IdempotencyKey(new Version(7, new NodeId(1, 2)), Messages.NOW_NANOS - 5_000, true);
+        IdempotencyKey origin =
+                new IdempotencyKey(new Version(7, new NodeId(1, 2)), Messages.NOW_NANOS - 5_000, true, 3);
         ClientRequest.Delete sent =
                 new ClientRequest.Delete(1, 1, Messages.NOW_NANOS, Key.of("cache", "key"), null, false, false, origin);
 
         ClientRequest.Delete received = (ClientRequest.Delete) receiver.read(frame(sent));
 
-        assertThat(received.origin()).isEqualTo(new IdempotencyKey(origin.version(), RECEIVED_NANOS - 5_000, true));
+        assertThat(received.origin()).isEqualTo(new IdempotencyKey(origin.version(), RECEIVED_NANOS - 5_000, true, 3));
     }
 
     @Property(seed = "2", tries = 250)

@@ -125,7 +125,7 @@ final class Messages {
                     case "Ring" -> ring();
                     case "UUID" -> new UUID(number(), number());
                     case "Duration" -> Duration.ofMillis(random.nextLong(1, 1L << 50));
-                    case "IdempotencyKey" -> origin(next(Version.class));
+                    case "IdempotencyKey" -> origin(next(Version.class), number() | 1);
                     default -> record(type);
                 });
     }
@@ -190,12 +190,7 @@ final class Messages {
                 list(
                         earlier.get("keys", List.class).size(),
                         () -> Optional.ofNullable(orNull(next(ClientReply.Value.class))));
-            case "Superseded.partitions" -> partitions(0);
-            case "Clear.partitions" ->
-                earlier.has("origin")
-                                && earlier.get("origin", IdempotencyKey.class).hasClientId()
-                        ? partitions(0)
-                        : List.of();
+            case "Superseded.partitions", "Clear.partitions" -> partitions(0);
             case "Heads.partitions", "CountKeys.partitions" -> partitions(1);
             case "Heads.kind" -> pick(List.of(KeyKind.ENTRY, KeyKind.SCRIPT));
             case "Heads.cutoff", "Commit.lockId" -> pick(List.of(0L, number()));
@@ -207,12 +202,14 @@ final class Messages {
             case "Commit.origin" -> earlier.has("commitId") ? next(IdempotencyKey.class) : declared(component);
             case "Preview.requests" -> Collections.nCopies(1 + upTo(1), next(ClientRequest.OneKey.class));
             case "Write.origin" ->
-                random.nextBoolean() ? origin(earlier.get("cell", Cell.class).version()) : declared(component);
+                random.nextBoolean()
+                        ? origin(earlier.get("cell", Cell.class).version(), pick(List.of(0L, number())))
+                        : declared(component);
             case "Accept.cell" ->
                 random.nextInt(4) == 0
                         ? next(Cell.Live.class).withValue(new TypedValue(TypedValue.Kind.DELTA, bytes(40)))
                         : declared(component);
-            // A compact proposal abbreviates a single link from its cell to its basis.
+            // A proposal abbreviates a single link from its cell to its basis.
             case "Accept.links" ->
                 random.nextBoolean() ? List.of(linkFrom(earlier.get("cell", Cell.class))) : declared(component);
             case "Accept.basis" ->
@@ -270,8 +267,7 @@ final class Messages {
     }
 
     /** Returns an origin that is up to 30 minutes old. */
-    private IdempotencyKey origin(Version version) {
-        long clientId = random.nextBoolean() ? 0 : number();
+    private IdempotencyKey origin(Version version, long clientId) {
         long startMillis = Math.max(0, version.wallMillis() - (clientId == 0 ? 0 : upTo(1000)));
         return new IdempotencyKey(
                 version, NOW_NANOS - 1000L * upTo(1_800_000_000), random.nextBoolean(), clientId, startMillis);

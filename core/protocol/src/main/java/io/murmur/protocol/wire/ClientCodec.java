@@ -4,14 +4,12 @@ import static io.murmur.protocol.schema.WireLimits.MAX_MEMBERS;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
-import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
-import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation;
 import io.murmur.protocol.pubsub.ChannelFilter;
 import io.murmur.protocol.schema.Wire;
@@ -21,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the parts of client messages that do not follow the rules of {@link Wire}. */
 final class ClientCodec {
@@ -102,22 +99,6 @@ final class ClientCodec {
     @Wire.Reader
     static Failure.Timeout readTimeout(int acknowledged, int required, Failure.Effect effect) {
         return new Failure.Timeout(acknowledged, required, effect);
-    }
-
-    @Wire.Reader("level of update")
-    static Consistency readLevel(int typeCode) {
-        return typeCode == ClientRequest.AtomicUpdate.TYPE_SERIAL ? Consistency.SERIAL : Consistency.LOCAL_SERIAL;
-    }
-
-    static void writePartitions(WireWriter out, List<Integer> partitions, @Nullable IdempotencyKey origin) {
-        if (origin != null && origin.hasClientId()) {
-            FieldCodec.writePartitions(out, partitions);
-        }
-    }
-
-    @Wire.Reader("partitions to clear")
-    static List<Integer> readPartitions(WireReader in, @Nullable IdempotencyKey origin) {
-        return origin != null && origin.hasClientId() ? FieldCodec.readPartitions(in) : List.of();
     }
 
     static void writeParameters(WireWriter out, List<Long> parameters) {

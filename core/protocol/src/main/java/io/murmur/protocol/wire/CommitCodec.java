@@ -104,17 +104,6 @@ public final class CommitCodec {
         return new UUID(in.readLong(), in.readLong());
     }
 
-    static void writeLockId(WireWriter out, long lockId) {
-        if (lockId != Commit.NO_LOCKS) {
-            out.writeLong(lockId);
-        }
-    }
-
-    @Wire.Reader("lock id")
-    static long readLockId(WireReader in, int typeCode) {
-        return typeCode == Commit.TYPE ? Commit.NO_LOCKS : in.readLong();
-    }
-
     @Wire.Reader
     static Commit readCommit(
             long id,

@@ -84,7 +84,11 @@ public final class FieldCodec {
 
     @Wire.Reader
     public static Consistency readLevel(WireReader in) {
-        return required(readOptionalLevel(in), "consistency level");
+        Consistency level = readOptionalLevel(in);
+        if (level == null) {
+            throw new MalformedException("required consistency level is missing");
+        }
+        return level;
     }
 
     public static void writeOrigin(WireWriter out, @Nullable IdempotencyKey origin, HeaderCodec header) {
@@ -93,19 +97,11 @@ public final class FieldCodec {
 
     @Wire.Reader
     public static @Nullable IdempotencyKey readOptionalOrigin(WireReader in, HeaderCodec header) {
-        return header.readOrigin(in, null);
-    }
-
-    @Wire.Reader
-    public static IdempotencyKey readOrigin(WireReader in, HeaderCodec header) {
-        return required(header.readOrigin(in, null), "origin");
-    }
-
-    private static <T> T required(@Nullable T value, String name) {
-        if (value == null) {
-            throw new MalformedException("required " + name + " is missing");
+        IdempotencyKey origin = header.readOrigin(in, null);
+        if (origin != null && !origin.hasClientId()) {
+            throw new MalformedException("the origin of a request has no client id");
         }
-        return value;
+        return origin;
     }
 
     /** Returns the constant with an ordinal that was read from the input. */

@@ -81,7 +81,7 @@ public final class HeaderCodec {
         long sinceNanos = nanos.getAsLong() - in.readCount(MAX_DURATION_MICROS) * 1000L;
         boolean isRetry = (flags & ORIGIN_RETRY) != 0;
         if ((flags & ORIGIN_CLIENT_ID) == 0) {
-            return new IdempotencyKey(version, sinceNanos, isRetry);
+            return new IdempotencyKey(version, sinceNanos, isRetry, 0);
         }
         long clientId = in.readLong();
         long startMillis = version.wallMillis() - in.readVarint();

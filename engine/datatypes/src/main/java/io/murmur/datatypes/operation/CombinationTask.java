@@ -115,7 +115,7 @@ final class CombinationTask implements CommitCoordinator.Task {
         Set<Key> keys = new LinkedHashSet<>(List.of(request.key()));
         keys.addAll(sourceKeys);
         if (record != null) {
-            keys.addAll(record.keys());
+            keys.add(record.key());
         }
         return List.copyOf(keys);
     }

@@ -11,8 +11,6 @@ import io.murmur.datatypes.page.Workers;
 import io.murmur.model.Cell;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
 import io.murmur.protocol.ClientRequest;
@@ -48,9 +46,6 @@ public final class CommitCoordinator {
     private final CallLimits limits;
     private final PageStore store;
     private final Map<Long, InteractiveTransaction.Pause> pauses = new ConcurrentHashMap<>();
-
-    /** The time of this shard's first commit under cluster version 6. */
-    private long upgradedMillis = Long.MAX_VALUE;
 
     public CommitCoordinator(
             Loop loop,
@@ -129,7 +124,6 @@ public final class CommitCoordinator {
             WaitRecorder waits,
             Consumer<Result> reply,
             BiFunction<@Nullable CompletionRecord, AtomicExecutor, Task> newTask) {
-        Ring ring = rings.current();
         CommitId id = commit.commitId();
         IdempotencyKey origin = commit.origin();
         CompletionRecord record;
@@ -142,10 +136,7 @@ public final class CommitCoordinator {
                 reply.accept(new ClientReply.Failed(new Failure.ClockDrift(excessMillis, Failure.Effect.NONE)));
                 return;
             }
-            if (upgradedMillis == Long.MAX_VALUE && ring.version() >= ClusterVersion.V6) {
-                upgradedMillis = clock.wallMillis();
-            }
-            record = CompletionRecord.of(commit, ring, localRegion.get(), upgradedMillis, settings.maxClockDrift());
+            record = CompletionRecord.of(commit, rings.current(), localRegion.get(), settings.maxClockDrift());
         } else {
             record = null;
         }

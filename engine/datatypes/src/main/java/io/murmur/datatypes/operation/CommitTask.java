@@ -79,7 +79,7 @@ final class CommitTask implements CommitCoordinator.Task {
         List<Key> all = new ArrayList<>(keys.size() + 1);
         keys.forEach(each -> all.add(each.key));
         if (record != null) {
-            all.addAll(record.keys());
+            all.add(record.key());
         }
         return all;
     }

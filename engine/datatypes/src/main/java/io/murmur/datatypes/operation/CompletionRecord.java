@@ -9,7 +9,6 @@ import io.murmur.model.SystemCache;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Caches;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientReply.Result;
@@ -17,7 +16,6 @@ import io.murmur.protocol.ClientRequest.Commit;
 import io.murmur.protocol.ClientRequest.CommitId;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.IdempotencyKey;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -32,13 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The record lies in the partition of the commit's first key, and outlives the last moment at which an attempt may
  * run. Another session's interrupted commit blocks it for as long as that commit's decision record is unreachable.
  *
- * @param sessionKey the session's own record, which release 0.2.0 uses instead; null if no node of that release can
- *     have run an attempt
- * @param isUpgrading whether such a node may still run an attempt, so that both records must be written
  * @param lastRunMillis the cluster time after which the client has given up
  */
-record CompletionRecord(
-        Key key, @Nullable Key sessionKey, boolean isUpgrading, CommitId id, long startMillis, long lastRunMillis) {
+record CompletionRecord(Key key, CommitId id, long startMillis, long lastRunMillis) {
 
     /** The number of records for each partition and level. Commits that share a record take turns. */
     static final int RECORDS_PER_PARTITION = 256;
@@ -46,8 +40,8 @@ record CompletionRecord(
     /** The cache of the decision records, which is never cleared, evicted or dropped. */
     private static final String CACHE = SystemCache.of(Caches.FUNCTIONS);
 
-    /** How far in the future any node accepts the start of a commit. Release 0.2.0 has no other limit. */
-    static final long MAX_LEAD_MILLIS = Duration.ofMinutes(1).toMillis();
+    /** How far in the future any node accepts the start of a commit.  */
+    private static final long MAX_LEAD_MILLIS = Duration.ofMinutes(1).toMillis();
 
     /** The longest timeout of a client. */
     private static final long MAX_TIMEOUT_MILLIS = Duration.ofMinutes(30).toMillis();
@@ -69,9 +63,8 @@ record CompletionRecord(
      * Returns the record of a commit that has an id and an origin.
      *
      * @param region the region of this node
-     * @param upgradedMillis a time at which the cluster had version 6, or {@link Long#MAX_VALUE}
      */
-    static CompletionRecord of(Commit commit, Ring ring, String region, long upgradedMillis, Duration maxClockDrift) {
+    static CompletionRecord of(Commit commit, Ring ring, String region, Duration maxClockDrift) {
         CommitId id = Objects.requireNonNull(commit.commitId());
         IdempotencyKey origin = Objects.requireNonNull(commit.origin());
         int slot = ring.firstSlot(
@@ -81,14 +74,9 @@ record CompletionRecord(
         boolean isSerial = commit.level().equals(Consistency.SERIAL);
         String name = isSerial ? "s" + index : "l" + index + " " + region;
         long maxSkewMillis = 2 * maxClockDrift.toMillis();
-        Key sessionKey = origin.startMillis() - MAX_LEAD_MILLIS - maxSkewMillis > upgradedMillis
-                ? null
-                : Key.inSlot(CACHE, KeyKind.DECISION, slot, (isSerial ? "s" : "l") + id.session());
         long timeoutMillis = TimeUnit.NANOSECONDS.toMillis(commit.deadlineNanos() - origin.sinceNanos());
         return new CompletionRecord(
                 Key.inSlot(CACHE, KeyKind.DECISION, slot, name),
-                sessionKey,
-                ring.version() < ClusterVersion.V6,
                 id,
                 origin.startMillis(),
                 origin.startMillis() + Math.min(timeoutMillis, MAX_TIMEOUT_MILLIS) + maxSkewMillis);
@@ -99,25 +87,13 @@ record CompletionRecord(
         return Math.min(MAX_LEAD_MILLIS, 2 * maxClockDrift.toMillis());
     }
 
-    /** Returns the keys that an attempt reads. */
-    List<Key> keys() {
-        return sessionKey == null ? List.of(key) : List.of(key, sessionKey);
-    }
-
     /** Returns the result of an attempt that must not run, or null if it may. */
     @Nullable
     Result earlierResult(TransactionRun run) {
         Completions completions = new Completions(run.get(key));
         Completions.Entry last = completions.get(id.session());
         if (last != null && last.sequence() >= id.sequence()) {
-            return resultOf(last.sequence(), last.outcome());
-        }
-        if (sessionKey != null && run.get(sessionKey) instanceof Cell.Live stored) {
-            ByteBuffer in = ByteBuffer.wrap(stored.bytes());
-            long sequence = in.getLong();
-            if (sequence >= id.sequence()) {
-                return resultOf(sequence, in.getInt());
-            }
+            return resultOf(last);
         }
         if (completions.mayHaveRemoved(startMillis)) {
             return UNKNOWN;
@@ -126,11 +102,13 @@ record CompletionRecord(
         return run.wallMillis() > lastRunMillis ? ABANDONED : null;
     }
 
-    private Result resultOf(long storedSequence, int outcome) {
-        if (storedSequence > id.sequence()) {
+    private Result resultOf(Completions.Entry last) {
+        if (last.sequence() > id.sequence()) {
             return ABANDONED;
         }
-        return outcome == COMMITTED ? new ClientReply.Committed(List.of()) : new ClientReply.Conflict(outcome);
+        return last.outcome() == COMMITTED
+                ? new ClientReply.Committed(List.of())
+                : new ClientReply.Conflict(last.outcome());
     }
 
     void storeCommit(TransactionRun run) {
@@ -144,16 +122,9 @@ record CompletionRecord(
     private void store(TransactionRun run, int outcome) {
         Completions completions = new Completions(run.get(key));
         completions.put(id.session(), new Completions.Entry(id.sequence(), outcome, startMillis));
-        put(run, key, completions.encode());
-        if (isUpgrading) {
-            ByteBuffer out = ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                    .putLong(id.sequence())
-                    .putInt(outcome);
-            put(run, Objects.requireNonNull(sessionKey), out.array());
-        }
-    }
-
-    private static void put(TransactionRun run, Key target, byte[] bytes) {
-        run.put(target, new Cell.Live(Version.ZERO, run.wallMillis() + RETENTION_MILLIS, TypedValue.string(bytes)));
+        run.put(
+                key,
+                new Cell.Live(
+                        Version.ZERO, run.wallMillis() + RETENTION_MILLIS, TypedValue.string(completions.encode())));
     }
 }

@@ -6,11 +6,8 @@ import io.murmur.datatypes.page.TransactionRun;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
-import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
-import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -24,12 +21,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the limits of completion records, and their use during an upgrade. */
+/** Tests the limits of completion records. */
 class CompletionRecordTest {
     private static final long NOW = 1_800_000_000_000L;
     private static final NodeId NODE = new NodeId(1, 1);
@@ -38,16 +34,9 @@ class CompletionRecordTest {
     private static final UUID SESSION = new UUID(0, 0);
     private static final Result COMMITTED = new ClientReply.Committed(List.of());
 
-    /** The record of {@link #SESSION} in release 0.2.0, and its value after commit 1. */
-    private static final Key OLD_KEY = Key.inSlot("murmur.functions+", KeyKind.DECISION, 0, "s" + SESSION);
-
-    private static final byte[] OLD_VALUE = {0, 0, 0, 0, 0, 0, 0, 1, -1, -1, -1, -1};
-
     private final Map<Key, Cell.Live> cells = new HashMap<>();
-    private Ring ring = RING;
     private Consistency level = Consistency.SERIAL;
     private String region = "east";
-    private long upgradedMillis;
 
     @Test
     void sessionsShareAFixedNumberOfRecords() {
@@ -98,26 +87,6 @@ class CompletionRecordTest {
         assertThat(cells).hasSize(2);
     }
 
-    @Test
-    void retryAfterTheUpgradeFindsTheCommitOfThePreviousRelease() {
-        cells.put(OLD_KEY, new Cell.Live(Version.ZERO, Cell.NEVER, TypedValue.string(OLD_VALUE)));
-        upgradedMillis = NOW - CompletionRecord.MAX_LEAD_MILLIS;
-
-        assertThat(attempt(SESSION, 1, NOW)).isEqualTo(COMMITTED);
-    }
-
-    @Test
-    void commitDuringTheUpgradeIsFoundByBothReleases() {
-        ring = RING.withVersion(ClusterVersion.V5);
-        upgradedMillis = Long.MAX_VALUE;
-        attempt(SESSION, 1, NOW);
-        ring = RING;
-        upgradedMillis = 0;
-
-        assertThat(Objects.requireNonNull(cells.get(OLD_KEY)).bytes()).isEqualTo(OLD_VALUE);
-        assertThat(attempt(SESSION, 1, NOW)).isEqualTo(COMMITTED);
-    }
-
     private static void assertUnknown(@Nullable Result result) {
         assertThat(result)
                 .isInstanceOfSatisfying(
@@ -129,10 +98,10 @@ class CompletionRecordTest {
     private @Nullable Result attempt(UUID session, long sequence, long startMillis) {
         ClientRequest.Step step =
                 new ClientRequest.Step(new ClientRequest.Get(0, 0, 0, Key.of("cache", "key"), null), null);
-        IdempotencyKey origin = new IdempotencyKey(new Version(0, NODE).later(startMillis), 0, false);
+        IdempotencyKey origin = new IdempotencyKey(new Version(0, NODE).later(startMillis), 0, false, 1);
         ClientRequest.Commit commit =
                 new ClientRequest.Commit(0, 0, 0, List.of(step), level, new CommitId(session, sequence), origin);
-        CompletionRecord record = CompletionRecord.of(commit, ring, region, upgradedMillis, Duration.ZERO);
+        CompletionRecord record = CompletionRecord.of(commit, RING, region, Duration.ZERO);
         TransactionRun run = new TransactionRun(
                 key -> Cell.valueOrTombstone(cells.get(key), startMillis), key -> true, startMillis, false);
         Result earlier = record.earlierResult(run);

@@ -1,10 +1,8 @@
 package io.murmur.redis.pubsub;
 
-import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientReply;
@@ -15,9 +13,7 @@ import io.murmur.protocol.ClientReply.Written;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.ViewOperation.Combination;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the writes of non-Redis clients to the equivalent Redis commands, for keyspace notifications. */
@@ -80,33 +76,20 @@ public final class NonRedisWrites {
 
     /** Returns a number that all attempts of a write share, or null if the request is never retried. */
     static @Nullable Long writeId(ClientRequest request) {
-        return switch (request) {
-            case ClientRequest.Put put -> writeId(put.origin(), Stream.of(put.value()));
-            case ClientRequest.PutAll all ->
-                writeId(all.origin(), all.entries().stream().map(ClientRequest.PutEntry::value));
-            case ClientRequest.BulkPut all ->
-                writeId(all.origin(), all.entries().stream().map(ClientRequest.BulkEntry::value));
-            default -> writeId(request.origin(), Stream.of());
-        };
-    }
-
-    /** Includes the client id or else the values, because two clients can choose the same version for a plain write. */
-    private static @Nullable Long writeId(@Nullable IdempotencyKey origin, Stream<TypedValue> values) {
+        IdempotencyKey origin = request.origin();
         if (origin == null) {
             return null;
         }
         Version version = origin.version();
-        Hasher hasher = Hashing.murmur3_128()
+        // Two clients can choose the same version for a plain write.
+        return Hashing.murmur3_128()
                 .newHasher()
                 .putLong(version.timestamp())
                 .putLong(version.node().high())
-                .putLong(version.node().low());
-        if (origin.hasClientId()) {
-            hasher.putLong(origin.clientId());
-        } else {
-            values.forEach(value -> hasher.putInt(Arrays.hashCode(value.bytes())));
-        }
-        return hasher.hash().asLong();
+                .putLong(version.node().low())
+                .putLong(origin.clientId())
+                .hash()
+                .asLong();
     }
 
     private static void stepApplied(ClientRequest.OneKey step, KeyEffect effect, Listener listener) {
