@@ -60,13 +60,4 @@
   {{- if and $hasDefaultClients (not (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace $name)) }}
     {{- fail (printf "this upgrade adds a NetworkPolicy, which could lock out clients; %s" $chooseClients) }}
   {{- end }}
-
-  {{- range $set := $sets.items }}
-    {{- if and (eq (toString $set.spec.serviceName) (printf "%s-nodes" $name)) (not (hasKey $.Values.config "resp.combined-port")) }}
-      {{- $containers := toJson $set.spec.template.spec.containers }}
-      {{- if and (contains "\"redis\"" $containers) (not (contains "\"redis-sentinel\"" $containers)) }}
-        {{- fail "after this upgrade, port 6379 rejects cluster and Sentinel clients; under config, set resp.combined-port to true until they use their own ports, or to false if you have none" }}
-      {{- end }}
-    {{- end }}
-  {{- end }}
 {{- end }}

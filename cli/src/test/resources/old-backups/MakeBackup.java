@@ -30,6 +30,8 @@ public class MakeBackup {
                 murmur("cache", "create", cache);
             }
             murmur("cache", "create", "evicting", "--max-entries=10", "--eviction=lru", "--ttl=600000h");
+            murmur("cache", "create", "uncompressed", "--compression=none", "--max-entries=10",
+                    "--eviction=volatile-lru");
             writeWithRedis();
             writeWithJava(client);
             start("backup", "follow", "backup");
@@ -73,6 +75,7 @@ public class MakeBackup {
         }
         redis("XGROUP CREATE stream group 0", "XREADGROUP GROUP group alice COUNT 2 STREAMS stream >");
         redis("HSET large-value field " + "v".repeat(5000), "PFADD hll a b c");
+        redis("SET compressed " + "v".repeat(5000), "SETRANGE large-string 300000 end");
     }
 
     static void addToLargeCollections(int i) throws IOException {

@@ -21,7 +21,6 @@ import java.io.PrintWriter;
 import java.security.Security;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -181,41 +180,12 @@ public final class Main extends Subcommand {
     private static int reportUsageError(ParameterException failure, String[] arguments) {
         PrintWriter err = failure.getCommandLine().getErr();
         String command = failure.getCommandLine().getCommandSpec().qualifiedName();
-        List<String> words = List.of(arguments);
-        boolean namesSubcommand =
-                words.stream().anyMatch(failure.getCommandLine().getSubcommands()::containsKey);
-        String renamed = namesSubcommand ? null : newName(command, words);
-        if (renamed != null) {
-            err.println("This command is now '" + command + " " + renamed + "'.");
-        } else {
-            // Hides the login in a URL, because picocli repeats the arguments that it rejects.
-            err.println(String.valueOf(failure.getMessage()).replaceAll("://[^/@ ]*:.*@", "://...@"));
-            UnmatchedArgumentException.printSuggestions(failure, err);
-            err.println("Run '" + command + " --help' for the usage.");
-        }
+        // Hides the login in a URL, because picocli repeats the arguments that it rejects.
+        err.println(String.valueOf(failure.getMessage()).replaceAll("://[^/@ ]*:.*@", "://...@"));
+        UnmatchedArgumentException.printSuggestions(failure, err);
+        err.println("Run '" + command + " --help' for the usage.");
         err.flush();
         return 2;
-    }
-
-    /** Returns the subcommand that replaces a spelling of release 0.2.0, or null if the arguments are not one. */
-    private static @Nullable String newName(String command, List<String> words) {
-        return switch (command) {
-            case "murmur" ->
-                words.getFirst().matches("watch|leave|remove|replace|move|replicas|abort|recover")
-                        ? "ring " + words.getFirst()
-                        : null;
-            case "murmur ring" -> words.size() > 1 && words.get(1).startsWith("--") ? "show" : null;
-            case "murmur migrate" -> {
-                if (words.contains("--verify")) {
-                    yield "verify";
-                } else if (words.contains("--cut-over")) {
-                    yield words.contains("--reverse") ? "roll-back" : "cut-over";
-                }
-                String step = words.contains("--check") ? "check" : words.contains("--reverse") ? "reverse" : "start";
-                yield words.size() > 1 && words.get(1).matches("--.*|.*://.*") ? step + " URL" : null;
-            }
-            default -> null;
-        };
     }
 
     @Override

@@ -41,20 +41,11 @@ class HelpTest {
 
     @ParameterizedTest
     @CsvSource({
-        "leave d, ring leave",
-        "replicas 3 --cache a, ring replicas",
-        "ring --partitions, ring show",
-        "migrate redis://old, migrate start URL",
-        "migrate redis://old --check, migrate check URL",
-        "migrate --reverse redis://old, migrate reverse URL",
-        "migrate --verify --repair, migrate verify",
-        "migrate --cut-over, migrate cut-over",
-        "migrate --cut-over --reverse, migrate roll-back",
         "ring laeve d, ring --help",
         "migrate chek redis://old, migrate --help",
         "ring --http a:1 abort, ring --help"
     })
-    void rejectedSpellingNamesTheCommandToRun(String typed, String expected) {
+    void usageErrorNamesTheHelpOfItsCommand(String typed, String expected) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
 

@@ -11,7 +11,7 @@ class MigrateOptionsTest {
     @ParameterizedTest
     @CsvSource({
         "start --skip-keys a b redis://user:hunter2@old, redis://...@old",
-        "redis://user:hunter2@old, murmur migrate start URL",
+        "redis://user:hunter2@old, redis://...@old",
         "cut-over --max-pause 0, --max-pause must be",
         "verify --http other:8101, Unknown option",
         "roll-back --no-pause, Unknown option"

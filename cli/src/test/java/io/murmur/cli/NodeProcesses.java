@@ -25,8 +25,6 @@ public class NodeProcesses extends LocalCluster {
     /** Makes requests cross event loops even on a machine with two cores. */
     private static final String SEVERAL_SHARDS = "shards=3";
 
-    private static final String NO_FOUNDING_DELAY = "founding-delay=0s";
-
     private final int founders;
 
     /** Runs while a fault is in effect. */
@@ -39,7 +37,7 @@ public class NodeProcesses extends LocalCluster {
         private final Path folder;
         private final int founders;
         private final List<String> settings =
-                new ArrayList<>(List.of("storage.free-disk-floor=0", NO_FOUNDING_DELAY, SEVERAL_SHARDS));
+                new ArrayList<>(List.of("storage.free-disk-floor=0", "founding-delay=0s", SEVERAL_SHARDS));
         private int newcomers;
         private OptionalInt basePort = OptionalInt.empty();
         private List<String> jvmOptions = SMALL_JVM;
@@ -60,12 +58,6 @@ public class NodeProcesses extends LocalCluster {
         /** Lets each node choose its number of shards, as in production. */
         public Builder defaultShards() {
             settings.remove(SEVERAL_SHARDS);
-            return this;
-        }
-
-        /** Leaves {@code founding-delay} unset, which release 0.2.0 does not have. */
-        public Builder defaultFoundingDelay() {
-            settings.remove(NO_FOUNDING_DELAY);
             return this;
         }
 

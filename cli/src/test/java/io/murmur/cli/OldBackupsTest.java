@@ -7,6 +7,7 @@ import io.murmur.client.CacheWriter;
 import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.WriteBehind;
+import io.murmur.fixtures.Archives;
 import io.murmur.fixtures.RespClient;
 import io.murmur.node.TestCluster;
 import java.io.IOException;
@@ -17,12 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Restores backups of published releases. {@code old-backups/MakeBackup.java}, among the test resources, wrote their
+ * Restores backups that earlier builds have made. {@code old-backups/MakeBackup.java}, among the test resources, wrote their
  * contents.
  */
 @Timeout(180)
@@ -59,7 +57,7 @@ class OldBackupsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.2.0")
+    @ValueSource(strings = "0.3.0")
     void restoresBackup(String release) throws Exception {
         unzip(release);
         murmur("backup", "verify", backup());
@@ -82,7 +80,7 @@ class OldBackupsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.2.0")
+    @ValueSource(strings = "0.3.0")
     void restoresPointInTime(String release) throws Exception {
         unzip(release);
 
@@ -100,7 +98,7 @@ class OldBackupsTest {
 
     @Test
     void exportsBackup() throws Exception {
-        unzip("0.2.0");
+        unzip("0.3.0");
         String file = folder.resolve("dump.rdb").toString();
 
         murmur("export", file, "--from=" + backup(), "--for=redis", "--skip-keys=expiring-set");
@@ -129,6 +127,11 @@ class OldBackupsTest {
         assertThat(redis("FCALL f 0")).isEqualTo("7");
         assertThat(redis("XPENDING stream group")).isEqualTo("[2, 1-0, 2-0, [[alice, 2]]]");
         assertThat(redis("HGET large-value field")).isEqualTo("v".repeat(5000));
+        assertThat(redis("GET compressed")).isEqualTo("v".repeat(5000));
+        assertThat(redis("GETRANGE large-string 300000 -1")).isEqualTo("end");
+        assertThat(murmur("cache", "show", "uncompressed", http()))
+                .containsPattern("compression +none")
+                .contains("volatile-lru");
         assertThat(redis("PFCOUNT hll")).isEqualTo("3");
         assertThat(redis("KEYS *")).as("no internal record is visible").matches("[\\[\\], {}a-z0-9-]+");
         assertThat(cache("default.db3").get("string")).contains("in-database-3");
@@ -198,16 +201,7 @@ class OldBackupsTest {
     }
 
     private void unzip(String release) throws IOException {
-        try (ZipInputStream zip = new ZipInputStream(
-                Objects.requireNonNull(getClass().getResourceAsStream("/old-backups/" + release + ".zip")))) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = folder.resolve(entry.getName());
-                if (!entry.isDirectory()) {
-                    Files.createDirectories(Objects.requireNonNull(file.getParent()));
-                    Files.copy(zip, file);
-                }
-            }
-        }
+        Archives.unzip(getClass().getResourceAsStream("/old-backups/" + release + ".zip"), folder);
     }
 
     private String backup() {
@@ -218,9 +212,10 @@ class OldBackupsTest {
         return "--http=127.0.0.1:" + cluster.node("a").httpPort();
     }
 
-    private static void murmur(String... words) {
+    private static String murmur(String... words) {
         StringWriter output = new StringWriter();
         int exitCode = Main.run(new PrintWriter(output), new PrintWriter(output), words);
         assertThat(exitCode).as("%s", output).isZero();
+        return output.toString();
     }
 }

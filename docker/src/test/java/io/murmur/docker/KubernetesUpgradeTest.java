@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Upgrades the image and the chart of the {@link PreviousRelease} to this build, and finalizes the upgrade.
+ * Without such a release, it starts from this build. The upgrade is to {@link ClusterVersion#TEST_ONLY}.
  * Each node has half a core and its default JVM options. The Java clients of both releases, Jedis and
  * Lettuce log in over TLS, each with another password, so that a restarted node has four slow checks to make.
  */
@@ -35,25 +37,18 @@ class KubernetesUpgradeTest {
     private static final String VALUES =
             "resources.limits.cpu=500m,security.tlsSecret=tls,security.usersSecret=users,image.tag=";
 
-    /** Keeps the Redis clients' seed valid. The Service of release 0.2.0 does not forward the cluster-mode port. */
-    private static final String COMBINED_PORT = " --set 'config.resp\\.combined-port=true'";
-
     @TempDir
     private Path folder;
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void upgradesThePreviousReleaseWithoutAFailedRequest() throws IOException {
-        String commit = PreviousRelease.find().orElseThrow().commit();
-        String oldImage = Shell.run(Path.of("."), Kubernetes.TIMEOUT, List.of("./released-image", commit))
-                .orFail()
-                .lines()
-                .toList()
-                .getLast();
-        Shell.run(List.of("bash", "-c", "git -C .. archive " + commit + ":docker chart | tar -x -C " + folder));
+        Optional<String> commit = PreviousRelease.find().map(PreviousRelease::commit);
+        String oldImage = commit.map(KubernetesUpgradeTest::buildImage).orElse(IMAGE);
+        String oldChart = commit.map(this::extractChart).orElse("chart");
         Kubernetes.start(oldImage, IMAGE);
         createSecrets("old-java", "new-java", "jedis", "lettuce");
-        helm("install murmur " + folder + "/chart --set networkPolicy.enabled=false," + VALUES
+        helm("install murmur " + oldChart + " --set networkPolicy.enabled=false," + VALUES
                 + oldImage.split(":", -1)[1]);
         LoadPod oldJava = new LoadPod("old-java", oldImage, "old-java", "java");
         LoadPod newJava = new LoadPod("new-java", IMAGE, "new-java", "java");
@@ -67,15 +62,30 @@ class KubernetesUpgradeTest {
 
         refusesUpgradesThatCouldLockOutClients();
         helm("upgrade murmur chart --set-json 'networkPolicy.clients=[{\"podSelector\": {}}]' --set " + VALUES
-                + IMAGE_TAG + COMBINED_PORT);
+                + IMAGE_TAG + ",javaOptions=-D" + ClusterVersion.TEST_ONLY_PROPERTY + "=true");
         assertThat(run(MURMUR + "upgrade finalize"))
-                .contains("cluster version " + ClusterVersion.SUPPORTED.newest() + " is finalized");
+                .contains("cluster version " + ClusterVersion.TEST_ONLY + " is finalized");
 
         loads.forEach(LoadPod::awaitProgress);
         assertThat(loads).allSatisfy(LoadPod::stopAndVerify);
         assertThat(members()).containsOnlyKeys("murmur-a-0", "murmur-b-0", "murmur-c-0");
         assertThat(pods("spec.containers[0].image")).containsOnly(IMAGE);
         assertThat(pods("status.containerStatuses[0].restartCount")).containsOnly("0");
+    }
+
+    /** Returns the tag of a commit's image. */
+    private static String buildImage(String commit) {
+        return Shell.run(Path.of("."), Kubernetes.TIMEOUT, List.of("./released-image", commit))
+                .orFail()
+                .lines()
+                .toList()
+                .getLast();
+    }
+
+    /** Returns the directory of a commit's chart. */
+    private String extractChart(String commit) {
+        Shell.run(List.of("bash", "-c", "git -C .. archive " + commit + ":docker chart | tar -x -C " + folder));
+        return folder + "/chart";
     }
 
     @AfterEach
@@ -107,9 +117,6 @@ class KubernetesUpgradeTest {
         assertThat(attempt("helm upgrade murmur chart --reset-then-reuse-values --set networkPolicy.enabled=true")
                         .output())
                 .contains("this upgrade adds a NetworkPolicy");
-        assertThat(attempt("helm upgrade murmur chart --reset-then-reuse-values")
-                        .output())
-                .contains("set resp.combined-port");
     }
 
     /** Creates the Secrets of the nodes, and one for each user. */

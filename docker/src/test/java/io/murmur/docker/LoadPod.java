@@ -53,10 +53,8 @@ final class LoadPod {
                 .map(file -> " -C " + file.getParent() + " " + file.getName())
                 .collect(Collectors.joining());
         run("bash -c 'tar -c" + files + " | kubectl exec -i " + name + " -- tar -x -C /tmp'");
-        // Release 0.2.0 has its libraries in cli/target.
-        String java = "java -XX:TieredStopAtLevel=1 -cp /tmp/test-classes:/tmp/classes:/tmp/*:/opt/murmur/lib/*"
-                + ":/opt/murmur/cli/target/lib/* " + PodLoad.class.getName() + " " + name + " "
-                + String.join(" ", clients);
+        String java = "java -XX:TieredStopAtLevel=1 -cp /tmp/test-classes:/tmp/classes:/tmp/*:/opt/murmur/lib/* "
+                + PodLoad.class.getName() + " " + name + " " + String.join(" ", clients);
         this.outcome = CompletableFuture.supplyAsync(
                 () -> attempt(exec + java), Thread.ofPlatform().daemon()::start);
         awaitProgress();

@@ -248,7 +248,8 @@ public final class Engine implements Receiver {
                         settings.self().id(),
                         environment.clock(),
                         control,
-                        (to, message) -> environment.control().network().send(to, uptimes.addTo(message, ring())),
+                        environment.control().network(),
+                        uptimes::now,
                         environment.control().connected(),
                         this::collectHighWater,
                         status -> shards.forEach(shard -> shard.loop().execute(() -> shard.clockChanged(status)))),
@@ -268,7 +269,7 @@ public final class Engine implements Receiver {
 
     /**
      * Verifies that this build supports a data directory, without changing it. Call it before opening any other file,
-     * whose format may be newer and would then appear to be damaged. Blocks.
+     * whose format may differ and would then appear to be damaged. Blocks.
      *
      * @throws IOException if the directory's cluster version is unsupported, or its ring is corrupt
      */
@@ -441,9 +442,6 @@ public final class Engine implements Receiver {
     }
 
     private void notifyShards() {
-        if (rings.current().version() >= ClusterVersion.V6) {
-            store.recordProgress();
-        }
         for (EngineShard shard : shards) {
             shard.loop().run(shard::ringChanged);
         }
@@ -640,13 +638,7 @@ public final class Engine implements Receiver {
             case TrackingMessage.Watch watch -> withWatcher(watch.key(), watcher -> watcher.receive(from, watch));
             case TrackingMessage.KeyVersion report ->
                 withWatcher(report.key(), watcher -> watcher.receive(from, report));
-            case GossipMessage gossip ->
-                control.run(() -> {
-                    membership().receive(from, gossip);
-                    if (gossip instanceof GossipMessage.Pong pong) {
-                        rollbacks.receive(from, pong);
-                    }
-                });
+            case GossipMessage gossip -> control.run(() -> membership().receive(from, gossip));
             case ProgressMessage progress -> control.run(() -> rollbacks.receive(from, progress));
             case FullCaches full -> shards.forEach(shard -> shard.quorum().receive(from, full));
             case VersionMessage version -> control.run(() -> membership().receive(from, version));

@@ -3,7 +3,6 @@ package io.murmur.engine;
 import io.murmur.cluster.Fatal;
 import io.murmur.cluster.Network;
 import io.murmur.cluster.Timers;
-import io.murmur.cluster.message.AdvertisedPorts;
 import io.murmur.cluster.message.EndpointAttributes;
 import io.murmur.cluster.message.EndpointDigest;
 import io.murmur.cluster.message.EndpointLoad;
@@ -37,7 +36,6 @@ import io.murmur.model.NodeId;
 import io.murmur.model.ring.CacheChange;
 import io.murmur.model.ring.Caches;
 import io.murmur.model.ring.ClusterUsers;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingChange;
@@ -166,9 +164,6 @@ public final class Membership {
     private final UserFollower users;
     private @Nullable Gossiper gossiper;
 
-    /** The Sentinel ports of this node, until all nodes can decode them. */
-    private @Nullable AdvertisedPorts unpublishedPorts;
-
     private long startedNanos;
     private BooleanSupplier hasPendingHandshake = () -> false;
     private final Set<NodeId> previousMembers = new LinkedHashSet<>();
@@ -253,8 +248,6 @@ public final class Membership {
      */
     public void start(Function<Member, EndpointAttributes> attributes) throws IOException {
         Member self = settings.self();
-        EndpointAttributes initial = attributes.apply(self);
-        unpublishedPorts = initial.sentinel();
         gossiper = new Gossiper(
                 new GossipEnvironment(
                         environment.clock(),
@@ -264,7 +257,7 @@ public final class Membership {
                         this::contacts),
                 settings.gossip(),
                 new EndpointState(
-                        new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), initial.withSentinel(null)),
+                        new EndpointDigest(self.id(), settings.generation(), 0, 0, 0), attributes.apply(self)),
                 new GossipHandler());
         // Register first, so that the shards switch to a new ring before bootstrapping starts for it.
         consensus.onAdopted(this::adopted);
@@ -411,23 +404,8 @@ public final class Membership {
         wasMember |= isMember(ring.members(), self);
         ring.fenced().forEach(node -> convicted.add(node.id()));
         listener.adopted(ring);
-        publishSentinelPorts(ring);
         forgetRemovedNodes(ring);
         startJoin(ring);
-    }
-
-    /** Adds the Sentinel ports to gossip. Contacts all nodes, because Redisson refuses to start with one Sentinel. */
-    private void publishSentinelPorts(Ring ring) {
-        AdvertisedPorts ports = unpublishedPorts;
-        if (ports != null && ring.version() >= ClusterVersion.V6) {
-            unpublishedPorts = null;
-            gossiper().update(attributes -> attributes.withSentinel(ports));
-            ring.participants().stream()
-                    .map(Member::id)
-                    .filter(node ->
-                            !node.equals(settings.self().id()) && gossiper().isAlive(node))
-                    .forEach(gossiper()::contact);
-        }
     }
 
     private static boolean isMember(Collection<Member> members, NodeId node) {
@@ -641,10 +619,8 @@ public final class Membership {
     }
 
     /** Publishes this node's load statistics through gossip. */
-    public void load(EndpointLoad measured) {
+    public void load(EndpointLoad load) {
         if (gossiper != null) {
-            boolean allowsVitals = previousRing != null && previousRing.version() >= ClusterVersion.V6;
-            EndpointLoad load = allowsVitals ? measured : measured.withoutVitals();
             BootstrapProgress progress = bootstrap.progress();
             gossiper.load(progress == null ? load : load.withPartitionsCaughtUp(progress.partitionsDone()));
         }

@@ -6,7 +6,6 @@ import io.murmur.gossip.Gossiper;
 import io.murmur.membership.IdentityVerifier;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.IdentityClaim;
@@ -96,8 +95,7 @@ public final class NodeIdentities {
                         member == null ? null : member.address(),
                         currentGossiper.endpoint(node),
                         isSelf || connected.test(node),
-                        timeReceivingGossip(),
-                        currentRing != null && currentRing.version() >= ClusterVersion.V6));
+                        timeReceivingGossip()));
     }
 
     /** Returns the address of the first peer whose handshake contained a cluster id, or null. */

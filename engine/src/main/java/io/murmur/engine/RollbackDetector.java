@@ -1,12 +1,10 @@
 package io.murmur.engine;
 
 import io.murmur.cluster.RingSource;
-import io.murmur.cluster.message.GossipMessage;
 import io.murmur.cluster.message.LogPosition;
 import io.murmur.cluster.message.NodeProgress;
 import io.murmur.cluster.message.ProgressMessage;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.storage.ReplicaStore;
@@ -67,7 +65,7 @@ final class RollbackDetector {
     /** The peers that have answered a query of this process. */
     private final Set<NodeId> checked = new TreeSet<>();
 
-    /** The nodes that have answered a query or a ping of this process. */
+    /** The nodes that have answered a query of this process, including nodes outside the ring. */
     private final Set<NodeId> answered = new TreeSet<>();
 
     private final Set<NodeId> beingAsked = new TreeSet<>();
@@ -121,7 +119,7 @@ final class RollbackDetector {
         this.beforeStart = unchecked.computeIfAbsent(self, any -> new NodeProgress(saved.generation(), store.logEnd()));
         this.generation = Math.max(settings.generation(), saved.generation() + 1);
         this.queryId = generation;
-        if (storedRing != null && storedRing.version() >= ClusterVersion.V6 && file.write(content())) {
+        if (storedRing != null && file.write(content())) {
             saved = content();
         }
     }
@@ -136,20 +134,14 @@ final class RollbackDetector {
                 .toList();
         progressOfPeers.keySet().retainAll(peers);
         unchecked.keySet().removeIf(node -> !node.equals(self) && !peers.contains(node));
-        if (isSupported()) {
-            peers.stream()
-                    .filter(peer -> !checked.contains(peer))
-                    .forEach(peer -> unchecked.putIfAbsent(peer, beforeStart));
-        }
+        peers.stream()
+                .filter(peer -> !checked.contains(peer))
+                .forEach(peer -> unchecked.putIfAbsent(peer, beforeStart));
         updateGate();
         if (isFirst) {
             tick(0);
         }
         peers.forEach(this::askIfConnected);
-    }
-
-    private boolean isSupported() {
-        return isStarted && rings.current().version() >= ClusterVersion.V6;
     }
 
     private void tick(long count) {
@@ -194,30 +186,16 @@ final class RollbackDetector {
         }
     }
 
-    /**
-     * Asks a node for its answer if that is still needed. A node that may run an older release is pinged instead. Its
-     * reply reveals a newer ring, in case this directory dates from before an upgrade.
-     */
+    /** Asks a node for its answer if that is still needed. A node outside the ring is asked too, to reveal a newer ring. */
     void ask(NodeId node) {
-        boolean needsQuery = isSupported() && !node.equals(self) && unchecked.containsKey(node);
-        boolean needsPing = !gate.admits(node) && !answered.contains(node);
-        if ((needsQuery || needsPing) && beingAsked.add(node)) {
-            control.network()
-                    .send(
-                            node,
-                            needsQuery
-                                    ? new ProgressMessage(queryId, new ProgressMessage.Query())
-                                    : new GossipMessage.Ping(queryId));
+        boolean isUnchecked = isStarted && !node.equals(self) && unchecked.containsKey(node);
+        boolean isAwaited = !gate.admits(node) && !answered.contains(node);
+        if ((isUnchecked || isAwaited) && beingAsked.add(node)) {
+            send(node, queryId, new ProgressMessage.Query());
             control.loop().timers().after(RETRY_DELAY, () -> {
                 beingAsked.remove(node);
                 askIfConnected(node);
             });
-        }
-    }
-
-    void receive(NodeId from, GossipMessage.Pong pong) {
-        if (isUsable(from, pong.id(), pong.digest().ringEpoch()) && !unchecked.containsKey(from)) {
-            onAnswered(from);
         }
     }
 
@@ -284,6 +262,8 @@ final class RollbackDetector {
             checked.add(peer);
             save();
             onAnswered(peer);
+        } else if (!peers.contains(peer)) {
+            answered.add(peer);
         }
     }
 
@@ -295,12 +275,10 @@ final class RollbackDetector {
     }
 
     private void onAnswered(NodeId node) {
-        if (peers.contains(node)) {
-            control.loop().timers().after(ANSWER_TIMEOUT, () -> {
-                hasTimedOut = true;
-                updateGate();
-            });
-        }
+        control.loop().timers().after(ANSWER_TIMEOUT, () -> {
+            hasTimedOut = true;
+            updateGate();
+        });
         answered.add(node);
         updateGate();
     }
@@ -321,9 +299,7 @@ final class RollbackDetector {
     /** Lets all reachable nodes complete their pending rebuilds with the data that is available. */
     void acceptLoss() {
         acceptOwnLoss();
-        if (isSupported()) {
-            peers.forEach(peer -> send(peer, 0, new ProgressMessage.AcceptLoss()));
-        }
+        peers.forEach(peer -> send(peer, 0, new ProgressMessage.AcceptLoss()));
     }
 
     private void acceptOwnLoss() {
@@ -343,7 +319,7 @@ final class RollbackDetector {
     /** Stores the state if it has changed. A later tick retries after a failure. */
     private void save() {
         PeerProgressFile.Content content = content();
-        if (isSaving || !isSupported() || (content.equals(saved) && checked.equals(durablyChecked))) {
+        if (isSaving || !isStarted || (content.equals(saved) && checked.equals(durablyChecked))) {
             return;
         }
         isSaving = true;

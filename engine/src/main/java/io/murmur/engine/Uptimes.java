@@ -9,7 +9,6 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.protocol.Message;
 import java.util.HashMap;
@@ -37,13 +36,6 @@ final class Uptimes {
 
     Uptime now() {
         return new Uptime(process, clock.monotonicNanos() - originNanos);
-    }
-
-    /** Adds this node's uptime to a clock probe, if the cluster version has that field. */
-    Message addTo(Message message, @Nullable Ring ring) {
-        return message instanceof ClockMessage.Probe probe && ring != null && ring.version() >= ClusterVersion.V6
-                ? new ClockMessage.Probe(probe.id(), probe.hasChanged(), now())
-                : message;
     }
 
     /** Records the uptime in a message, if it has one. A reordered message is harmless: its uptime has passed too. */

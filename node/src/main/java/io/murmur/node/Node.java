@@ -168,9 +168,9 @@ public final class Node implements NodeView, AutoCloseable {
         try {
             this.disk = FileDisk.open(configuration.data());
             teardown.add(disk::close);
+            Engine.checkVersion(disk, fatal);
             Compression.loadLibrary(configuration.data());
             this.failStop = new FailStop(configuration.name(), disk, fatal);
-            Engine.checkVersion(disk, fatal);
             this.security = configuration.security() == null
                     ? null
                     : Security.open(configuration.security(), configuration.name(), clock);

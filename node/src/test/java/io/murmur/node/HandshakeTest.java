@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +61,12 @@ class HandshakeTest {
     }
 
     private String rejectionReason(Handshake.Hello hello) throws IOException {
+        return rejectionReason(RawConnection.frame(hello));
+    }
+
+    private String rejectionReason(byte[] frame) throws IOException {
         try (RawConnection connection = new RawConnection(port)) {
-            connection.send(hello);
+            connection.send(frame);
             String reason = connection.receive() instanceof Handshake.Rejected rejected ? rejected.reason() : "none";
             assertThat(connection.isClosedByPeer()).isTrue();
             return reason;
@@ -136,16 +141,21 @@ class HandshakeTest {
                 .contains("supports " + ClusterVersion.CLIENT_PROTOCOLS);
     }
 
+    /** The frame was recorded from a Java client, so that this test also fails if the handshake's format changes. */
     @Test
-    void rejectsClientOfUnpublishedBuild() throws IOException {
-        assertThat(rejectionReason(new Handshake.Hello(new VersionRange(1, 3), "", null, "old")))
-                .contains("'old' supports protocol version 1 to 3", "upgrade the older of the two");
+    void rejectsClientOfOlderProtocol() throws IOException {
+        assertThat(rejectionReason(Base64.getDecoder().decode("AAAACa/g9qcBBQYAAANvbGQ=")))
+                .contains("'old' supports protocol version 5 to 6", "upgrade the older of the two");
     }
 
+    /** The frame was recorded from a node. */
     @Test
     void rejectsNodeThatDoesNotSupportClusterVersion() throws IOException {
-        assertThat(rejectionReason(new Handshake.Hello(new VersionRange(1, 3), "murmur", new NodeId(7, 7), "old")))
-                .contains("newer than this build supports");
+        byte[] hello = Base64.getDecoder()
+                .decode("AAAAOZdrg+ABBQYGbXVybXVyAZlsx2mmUUYXqO4T4Wy/4NMDb2xkAwAPMTI3LjAuMC4xOjI3MTA48L7e2q00AAA=");
+
+        assertThat(rejectionReason(hello))
+                .contains("the cluster has cluster version", "newer than this build supports (5 to 6)");
     }
 
     @Test

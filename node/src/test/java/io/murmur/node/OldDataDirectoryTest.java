@@ -3,32 +3,35 @@ package io.murmur.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.murmur.fixtures.Archives;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts a node on the data directory of a cluster version that is no longer supported. */
 class OldDataDirectoryTest {
 
-    @ParameterizedTest
-    @ValueSource(ints = {3, 4})
-    void rejectsDirectoryWithoutChangingIt(int version, @TempDir Path folder) throws Exception {
-        try (TestCluster cluster = TestCluster.formedAndStopped(folder, Map.of(), "a")) {
-            Path data = folder.resolve("a");
-            cluster.setStoredVersion("a", version);
-            Map<Path, Integer> before = hashFiles(data);
+    /** The archive is from one of three nodes, which was killed while it had hints, SSTables and unflushed writes. */
+    @Test
+    void rejectsDirectoryWithoutChangingIt(@TempDir Path folder) throws Exception {
+        Path data = folder.resolve("a");
+        Archives.unzip(getClass().getResourceAsStream("/old-data/version-6.zip"), data);
+        Map<Path, Integer> before = hashFiles(data);
 
+        try (TestCluster cluster = new TestCluster(folder, List.of("a"), Map.of())) {
             assertThatThrownBy(() -> cluster.start("a"))
-                    .hasMessageContainingAll("cluster version " + version, "older", "use a release that supports");
-            assertThat(hashFiles(data)).isEqualTo(before);
+                    .hasMessageContainingAll(
+                            "the data directory has cluster version 6, which is older",
+                            "use a release that supports version 6 to back up the cluster, and restore that backup");
         }
+        assertThat(hashFiles(data)).isEqualTo(before);
     }
 
     private static Map<Path, Integer> hashFiles(Path folder) throws IOException {

@@ -66,9 +66,7 @@ class OptionalSecurityTest {
     private static void start(String name, String mode) throws IOException {
         cluster.start(
                 name,
-                Stream.concat(
-                                Stream.of("security", mode, "resp.combined-port", "true"),
-                                Stream.of(files.certificate(name)))
+                Stream.concat(Stream.of("security", mode), Stream.of(files.certificate(name)))
                         .toArray(String[]::new));
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Verifies that the cluster-mode ports together report each key once, and that each combined port reports all. */
+/** Verifies that the cluster-mode ports together report each key once, and that each standalone port reports all. */
 @Timeout(120)
 class RespClusterModeTest {
 
@@ -33,7 +33,7 @@ class RespClusterModeTest {
             IntStream.range(0, 30).mapToObj(i -> "key:" + i).toList();
 
     @RegisterExtension
-    static final SharedCluster CLUSTER = new SharedCluster(Map.of("resp.combined-port", "true"), "a", "b", "c");
+    static final SharedCluster CLUSTER = new SharedCluster(Map.of(), "a", "b", "c");
 
     private TestCluster cluster;
 
@@ -129,8 +129,7 @@ class RespClusterModeTest {
                 () -> sum(matches("db0:keys=(\\d+)", onEachMaster("INFO keyspace"))) == KEYS.size());
         for (Node node : cluster.nodes()) {
             assertThat(run(node.respPort(), "DBSIZE")).isEqualTo("30");
-            assertThat(keysIn(run(node.respPort(), "CLUSTER NODES", "KEYS *")))
-                    .containsExactlyInAnyOrderElementsOf(KEYS);
+            assertThat(keysIn(run(node.respPort(), "KEYS *"))).containsExactlyInAnyOrderElementsOf(KEYS);
             assertThat(scan(node.respPort())).containsExactlyInAnyOrderElementsOf(KEYS);
         }
     }
@@ -164,29 +163,29 @@ class RespClusterModeTest {
         }
     }
 
-    @Test
-    void combinedPortAlsoActsAsClusterAndSentinel() {
-        int port = cluster.node("a").respPort();
-
-        assertThat(run(port, "INFO")).contains("redis_mode:cluster", "cluster_enabled:1");
-        assertThat(run(port, "CLUSTER SLOTS"))
-                .isEqualTo(onEachMaster("CLUSTER SLOTS").getFirst());
-        assertThat(run(port, "SENTINEL SENTINELS m"))
-                .contains("\"" + cluster.node("b").respPort() + "\"");
+    /** Returns the cluster-mode port of the master of the hash tag {@code foo}. */
+    private int masterOfFoo() {
+        assertThat(run(cluster.node("a").respPort(), "MURMUR WITH LEVEL all SET {foo} x"))
+                .isEqualTo("OK");
+        int index = onEachMaster("CLUSTER COUNTKEYSINSLOT 12182").indexOf("1");
+        assertThat(run(cluster.node("a").respPort(), "MURMUR WITH LEVEL all DEL {foo}"))
+                .isEqualTo("1");
+        return List.copyOf(cluster.nodes()).get(index).clusterModePort();
     }
 
     /** The coordinator's replica is the last to store the result of an atomic operation. */
     @Test
     void countsLocalKeyThatOnlyPeersHaveAcknowledged() {
+        int port = masterOfFoo();
         for (int count = 1; count <= 50; count++) {
-            assertThat(run(cluster.node("a").respPort(), "INCR {foo}" + count, "CLUSTER COUNTKEYSINSLOT 12182"))
+            assertThat(run(port, "INCR {foo}" + count, "CLUSTER COUNTKEYSINSLOT 12182"))
                     .isEqualTo(String.valueOf(count));
         }
     }
 
     @Test
     void listsLocalKeysInSlot() {
-        int port = cluster.node("a").respPort();
+        int port = masterOfFoo();
         // The quorum that acknowledged the writes may not include this node.
         assertThat(run(port, "SET {foo}1 x", "SET {foo}2 x", "DEL {foo}1", "WAIT 2 10000"))
                 .isEqualTo("2");
@@ -199,16 +198,6 @@ class RespClusterModeTest {
     @Test
     void mastersWithoutWritesDoNotLowerTheResultOfWait() {
         assertThat(onEachMaster("WAIT 2 0")).containsOnly("2");
-    }
-
-    @Test
-    void countsOwnSlotsOnRedisPortOnlyDirectlyAfterClusterNodes() {
-        Node node = cluster.node("a");
-
-        assertThat(run(node.respPort(), "CLUSTER NODES", "DBSIZE"))
-                .isEqualTo(run(node.clusterModePort(), "DBSIZE"))
-                .isNotEqualTo("30");
-        assertThat(run(node.respPort(), "CLUSTER NODES", "DBSIZE", "DBSIZE")).isEqualTo("30");
     }
 
     @Test

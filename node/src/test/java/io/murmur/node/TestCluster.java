@@ -9,18 +9,12 @@ import io.murmur.client.UnavailableException;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.fixtures.Await;
 import io.murmur.gossip.LivenessState;
-import io.murmur.membership.DiskRingStore;
-import io.murmur.membership.RingStore;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.node.config.ConfigurationReader;
 import io.murmur.node.config.NodeConfiguration;
 import io.murmur.node.net.ConnectionSnapshot;
 import io.murmur.node.net.FreePorts;
-import io.murmur.protocol.wire.RingCodec;
-import io.murmur.protocol.wire.WireReader;
-import io.murmur.protocol.wire.WireWriter;
-import io.murmur.storage.file.FileDisk;
 import io.murmur.transport.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,20 +84,6 @@ public final class TestCluster implements AutoCloseable {
     /** Returns the ID of a node in a cluster created by {@link #formedAndStopped}. */
     public NodeId identity(String name) {
         return Objects.requireNonNull(identities.get(name));
-    }
-
-    /** Changes the cluster version in the ring that a stopped node has stored. */
-    public void setStoredVersion(String name, int version) throws IOException {
-        try (FileDisk disk = FileDisk.open(folder.resolve(name))) {
-            RingStore store = new DiskRingStore(disk, Runnable::run, Runnable::run, (reason, cause) -> {
-                throw new AssertionError(reason, cause);
-            });
-            WireReader in = new WireReader(Objects.requireNonNull(store.load("decided")));
-            WireWriter out = new WireWriter();
-            out.writeByte(in.readByte());
-            RingCodec.writeRing(out, RingCodec.readRing(in).withVersion(version));
-            store.save("decided", out.toByteArray(), () -> {});
-        }
     }
 
     /** Returns a node's configuration. {@code changes} holds alternating setting names and values to override. */

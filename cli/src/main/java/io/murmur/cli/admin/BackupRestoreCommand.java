@@ -218,9 +218,7 @@ final class BackupRestoreCommand extends Subcommand {
                 .put("replicas", Math.min(maxReplicas, saved.replicas()));
         change.put("read", saved.read()).put("write", saved.write()).put("durability", saved.durability());
         change.put("events", saved.events().isEmpty() ? "none" : saved.events());
-        if (!saved.compression().isEmpty()) {
-            change.put("compression", saved.compression());
-        }
+        change.put("compression", saved.compression());
         Double seconds = saved.timeToLiveSeconds();
         change.put("ttl", seconds == null || seconds == 0 ? "none" : Math.round(seconds * 1000) + "ms");
         // Set the limits explicitly: the cache of a numbered Redis database would otherwise inherit those of its parent

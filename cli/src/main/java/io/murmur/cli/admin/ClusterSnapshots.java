@@ -95,7 +95,7 @@ final class ClusterSnapshots implements AutoCloseable {
     /** Takes a member's first snapshot. Fails if another node has its address, such as an empty successor. */
     private Snapshot start(NodeStatus member, String address) throws IOException, InterruptedException {
         SnapshotFiles response = node.createSnapshot(address);
-        if (!response.nodeId().isEmpty() && !response.nodeId().equals(member.id())) {
+        if (!response.nodeId().equals(member.id())) {
             node.runSnapshotStep(address, response.id(), "end");
             throw new IOException(address + " now belongs to another node, " + response.nodeId());
         }

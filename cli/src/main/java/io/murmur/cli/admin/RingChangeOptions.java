@@ -42,8 +42,7 @@ class RingChangeOptions {
 
         /** Submits a change, shows its progress, and returns the exit code. */
         int run(ObjectNode change, PrintWriter out) throws IOException, InterruptedException {
-            // Nodes of release 0.2.0 reject the field, even if it is false.
-            return follow(node().change(acceptsRisk ? change.put("acceptRisk", true) : change), out);
+            return follow(node().change(change.put("acceptRisk", acceptsRisk)), out);
         }
     }
 }

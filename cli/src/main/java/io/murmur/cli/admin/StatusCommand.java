@@ -156,7 +156,6 @@ public final class StatusCommand extends Subcommand {
             out.println("Replication: " + diagnosis.replication());
             diagnosis.problems().forEach(problem -> out.printf("%s%n  %s%n", problem.what(), problem.advice()));
         } catch (IOException e) {
-            // A node of the previous release lacks the endpoint.
             out.println("Cannot check for problems: " + e.getMessage());
         }
     }

@@ -44,9 +44,7 @@ final class UpgradeStatusCommand extends Subcommand {
                     line.name(),
                     line.state(),
                     gossip == null ? null : gossip.release(),
-                    gossip == null || gossip.newestVersion() == 0
-                            ? null
-                            : new VersionRange(gossip.oldestVersion(), gossip.newestVersion()));
+                    gossip == null ? null : new VersionRange(gossip.oldestVersion(), gossip.newestVersion()));
         }
         out.println("cluster version " + version);
         table.print(out);

@@ -5,8 +5,6 @@ import io.murmur.node.http.api.RingStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The owners of all partitions at the time of a backup. A restore ignores data from nodes that did not own its
@@ -28,11 +26,6 @@ public record BackupOwners(List<List<Owner>> byPartition) {
                         .map(name -> members.getOrDefault(name, new Owner(name, "")))
                         .toList())
                 .toList());
-    }
-
-    /** Returns the ids of all owners. */
-    Set<String> nodes() {
-        return byPartition.stream().flatMap(List::stream).map(Owner::node).collect(Collectors.toSet());
     }
 
     /** Returns the first {@code replicas} owners in each region. */

@@ -20,8 +20,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,8 +48,8 @@ public final class BackupRepository {
     public static final String REMEDY =
             "delete the damaged files; the next backup fetches them again, if a node still has them";
 
-    /** The oldest version stays when nodes drop it, because the backups of a published release must always restore. */
-    private static final VersionRange RESTORABLE_VERSIONS = new VersionRange(4, ClusterVersion.SUPPORTED.newest());
+    /** The oldest version stays when nodes drop it, because old backups must still restore. */
+    private static final VersionRange RESTORABLE_VERSIONS = new VersionRange(6, ClusterVersion.SUPPORTED.newest());
 
     private static final String TABLES = "tables";
     private static final String MANIFESTS = "backups";
@@ -143,7 +141,7 @@ public final class BackupRepository {
         // The file's name identifies the cluster, so that a backup needs no permission to read a bucket.
         String claim = CLAIMS + "/" + UUID.nameUUIDFromBytes(content) + CLAIM_SUFFIX;
         if (claims().isEmpty()) {
-            if (!hasOnlyDataOf(cluster, ring)) {
+            if (!names().isEmpty() || !changes().isEmpty()) {
                 throw new IOException("nothing was saved or removed: " + store.locate("")
                         + " may have been used by a cluster other than " + identity
                         + "; see ./murmur backup list. If all its data is from this cluster, create the empty file "
@@ -166,15 +164,6 @@ public final class BackupRepository {
                 .toList();
     }
 
-    /** Returns whether an unclaimed location, as release 0.2.0 leaves it, certainly has no other cluster's data. */
-    private boolean hasOnlyDataOf(String cluster, RingStatus ring) throws IOException {
-        List<String> names = names();
-        List<Backup> intact = readIntact(names, error -> {});
-        return names.isEmpty()
-                ? changes().isEmpty()
-                : intact.size() == names.size() && areFromCluster(intact, cluster, BackupOwners.ofRing(ring));
-    }
-
     /** Reads the manifests of backups. Omits each damaged one, and passes its error message to {@code onDamaged}. */
     public List<Backup> readIntact(List<String> names, Consumer<String> onDamaged) throws IOException {
         List<Backup> intact = new ArrayList<>();
@@ -186,33 +175,6 @@ public final class BackupRepository {
             }
         }
         return intact;
-    }
-
-    /**
-     * Returns whether all backups have the cluster's name, and share a node with {@code owners} or with a later backup.
-     * A node id never appears in two clusters.
-     */
-    private static boolean areFromCluster(List<Backup> backups, String cluster, BackupOwners owners) {
-        Set<String> knownNodes = new HashSet<>(owners.nodes());
-        for (Backup backup : backups.reversed()) {
-            Set<String> nodes = backup.owners().nodes();
-            if (!backup.cluster().equals(cluster) || Collections.disjoint(knownNodes, nodes)) {
-                return false;
-            }
-            knownNodes.addAll(nodes);
-        }
-        return true;
-    }
-
-    /** Returns a backup that was selected as the latest, or throws if an earlier one may be from another cluster. */
-    private Backup requireUnambiguous(Backup latest) throws IOException {
-        if (claims().isEmpty()
-                && !areFromCluster(readIntact(namesBefore(latest), error -> {}), latest.cluster(), latest.owners())) {
-            throw new IOException(
-                    store.locate("") + " appears to have backups of several clusters; see ./murmur backup list,"
-                            + " and choose one with --backup");
-        }
-        return latest;
     }
 
     private List<String> namesBefore(Backup backup) throws IOException {
@@ -237,13 +199,13 @@ public final class BackupRepository {
     /**
      * Returns the latest backup whose snapshots were complete at the given time.
      *
-     * @throws IOException if there is none, or the backups until then may be from several clusters
+     * @throws IOException if there is none
      */
     public Backup latestBefore(Instant time) throws IOException {
         for (String name : names().reversed()) {
             Backup backup = read(name);
             if (backup.isEntirelyBefore(time)) {
-                return requireUnambiguous(backup);
+                return backup;
             }
         }
         throw new IOException("there is no backup from before " + time + "; see ./murmur backup list");
@@ -260,7 +222,7 @@ public final class BackupRepository {
     /**
      * Reads the manifest of a backup.
      *
-     * @param name the backup's name, or null for the latest backup, provided that all are from one cluster
+     * @param name the backup's name, or null for the latest backup
      * @throws IOException if the backup does not exist, has an unsupported version, or its manifest is damaged
      */
     public Backup read(@Nullable String name) throws IOException {
@@ -269,7 +231,7 @@ public final class BackupRepository {
             throw new IOException("there is no backup in " + store.locate(""));
         }
         if (name == null) {
-            return requireUnambiguous(read(names.getLast()));
+            return read(names.getLast());
         }
         if (!names.contains(name)) {
             throw new IOException("there is no backup '" + name + "'; available backups: " + String.join(", ", names));

@@ -38,7 +38,7 @@ class BackupRepositoryTest {
         return new Backup(
                 Backup.nameAt(Instant.ofEpochSecond(second)),
                 "murmur",
-                4, // older than any version at which a node of this build can run
+                6, // older than any version at which a node of this build can run
                 List.of(new SavedFile(file, 2, 0)),
                 List.of(),
                 new BackupOwners(List.of()),
@@ -110,16 +110,16 @@ class BackupRepositoryTest {
     }
 
     @Test
-    void rejectsBackupOfUnpublishedVersion() throws IOException {
+    void rejectsBackupOfTooOldVersion() throws IOException {
         Backup backup = backup(1, "a");
         Path manifest = Files.createDirectories(folder.resolve("backups")).resolve(backup.name() + ".json");
-        ObjectNode json = backup.toJson().put(Backup.CLUSTER_VERSION, 3);
+        ObjectNode json = backup.toJson().put(Backup.CLUSTER_VERSION, 5);
         Files.writeString(
                 manifest, json.put("crc32c", BackupRepository.checksum(json)).toString());
 
         assertThatThrownBy(() -> new BackupRepository(folder).read(backup.name()))
                 .hasMessageContainingAll(
-                        manifest + " has cluster version 3, which is older", "use a release that supports version 3");
+                        manifest + " has cluster version 5, which is older", "use a release that supports version 5");
     }
 
     @Test
@@ -170,11 +170,11 @@ class BackupRepositoryTest {
                 clusterId, 1, 5, 1, 3, List.of(), null, List.of(), List.of(), List.of(List.of(nodes)), List.of());
     }
 
-    /** Stores an empty backup without claiming the location, as release 0.2.0 does. */
+    /** Stores an empty backup without claiming the location. */
     private String storeFrom(int second, String... nodes) throws IOException {
         String name = Backup.nameAt(Instant.ofEpochSecond(second));
         BackupOwners owners = BackupOwners.ofRing(ring("", nodes));
-        new BackupRepository(folder).write(new Backup(name, "murmur", 5, List.of(), List.of(), owners, Duration.ZERO));
+        new BackupRepository(folder).write(new Backup(name, "murmur", 6, List.of(), List.of(), owners, Duration.ZERO));
         return name;
     }
 
@@ -198,30 +198,6 @@ class BackupRepositoryTest {
     }
 
     @Test
-    void unclaimedBackupsBelongToClusterThatSharesTheirNodes() throws IOException {
-        storeFrom(1, "a", "b");
-        storeFrom(2, "b", "c");
-
-        assertClaimFails("murmur", ring("2", "x"));
-        assertClaimFails("copy", ring("1", "c", "d"));
-        new BackupRepository(folder).claim("murmur", ring("1", "c", "d"));
-    }
-
-    @Test
-    void backupsOfSeveralClustersCanOnlyBeReadByName() throws IOException {
-        BackupRepository backups = new BackupRepository(folder);
-        String real = storeFrom(1, "a");
-        storeFrom(3, "x");
-
-        assertClaimFails("murmur", ring("1", "a"));
-        assertClaimFails("murmur", ring("2", "x"));
-        assertThatThrownBy(() -> backups.read(null)).hasMessageContaining("several clusters");
-        assertThatThrownBy(() -> backups.latestBefore(Instant.ofEpochSecond(4)))
-                .hasMessageContaining("several clusters");
-        assertThat(backups.latestBefore(Instant.ofEpochSecond(2))).isEqualTo(backups.read(real));
-    }
-
-    @Test
     void archiveOfUnknownClusterCannotBeClaimed() throws IOException {
         new FolderStore(folder).write("changes/cache-default/000000000001-1-0-all.gz", new byte[2]);
 
@@ -229,9 +205,8 @@ class BackupRepositoryTest {
     }
 
     @Test
-    void damagedOldManifestPermitsRestoreAndManualClaim() throws IOException {
+    void locationThatLostItsClaimPermitsRestoreAndManualClaim() throws IOException {
         BackupRepository backups = new BackupRepository(folder);
-        Files.writeString(folder.resolve("backups/" + storeFrom(1, "a") + ".json"), "{");
         String latest = storeFrom(2, "a");
         assertThat(backups.read(null).name()).isEqualTo(latest);
 

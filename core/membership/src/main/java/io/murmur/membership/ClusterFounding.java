@@ -2,7 +2,6 @@ package io.murmur.membership;
 
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingPlanner;
@@ -140,11 +139,6 @@ public final class ClusterFounding {
         if (byName.size() < settings.initialNodes()) {
             return new Decision.Wait("waiting for " + (settings.initialNodes() - byName.size()) + " more of "
                     + settings.initialNodes() + " initial nodes");
-        }
-        if (discovered.version() < ClusterVersion.V6
-                && !settings.caches().stream().allMatch(CacheSettings::isLegacy)) {
-            return new Decision.Wait(
-                    "a node runs a release without a configured eviction or compression setting; upgrade that node");
         }
         Ring first = RingPlanner.first(settings.partitions(), settings.replicas(), byName.values())
                 .withVersion(discovered.version())

@@ -64,14 +64,12 @@ public final class IdentityVerifier {
      * @param gossipState its latest gossip state, or null if none was received
      * @param isConnected whether a connection to it is open
      * @param observedFor how long this node has been receiving gossip; after a short time, silence proves nothing
-     * @param detectsRollbacks whether the cluster version lets a node with an outdated directory rebuild its data
      */
     public record KnownState(
             @Nullable String ringAddress,
             @Nullable EndpointState gossipState,
             boolean isConnected,
-            Duration observedFor,
-            boolean detectsRollbacks) {}
+            Duration observedFor) {}
 
     private static final class Probe {
         final long claimedGeneration;
@@ -138,9 +136,7 @@ public final class IdentityVerifier {
             return Verdict.HOLDER;
         }
         if (!claim.previousGenerations().contains(last.generation())) {
-            boolean isRestored = known.detectsRollbacks()
-                    && claim.cluster() != null
-                    && claim.address().equals(ringAddress);
+            boolean isRestored = claim.cluster() != null && claim.address().equals(ringAddress);
             return isRestored ? probeOriginal(node, claim, known, true) : Verdict.COPY;
         }
         return claim.lastCleanGeneration() == last.generation()

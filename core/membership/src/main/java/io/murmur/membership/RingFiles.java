@@ -65,7 +65,10 @@ final class RingFiles {
     private static Ring readRing(WireReader in, VersionRange supported) throws IOException {
         int version = in.readCount(Integer.MAX_VALUE);
         if (!supported.contains(version)) {
-            throw new IOException(ClusterVersion.unsupported("the data directory", version, supported));
+            String remedy = version < supported.oldest()
+                    ? " to back up the cluster, and restore that backup into a new cluster with empty data directories"
+                    : "";
+            throw new IOException(ClusterVersion.unsupported("the data directory", version, supported) + remedy);
         }
         return RingCodec.readRing(in, version);
     }

@@ -5,12 +5,8 @@ import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.Ballot;
 import io.murmur.cluster.message.RingMessage;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Ring;
 import io.murmur.model.ring.RingSteps;
-import io.murmur.protocol.wire.RingCodec;
-import io.murmur.protocol.wire.WireReader;
-import io.murmur.protocol.wire.WireWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -216,24 +212,11 @@ final class RingProposer {
                 continue;
             }
             try {
-                startBallot(proposal, ring, checkEncodable(proposal.update.applyTo(ring)));
+                startBallot(proposal, ring, proposal.update.applyTo(ring));
             } catch (RingSteps.Refused e) {
                 reply(proposal, new RingChangeResult.Refused(String.valueOf(e.getMessage()), e.isRetryable()));
             }
         }
-    }
-
-    /** Rejects a ring that holds more than the format of its version can, because other nodes would see a different ring. */
-    private static Ring checkEncodable(Ring next) throws RingSteps.Refused {
-        int newest = ClusterVersion.RELEASED.newest();
-        if (next.version() < newest) {
-            WireWriter out = new WireWriter();
-            RingCodec.writeRing(out, next);
-            if (!RingCodec.readRing(new WireReader(out.toByteArray())).equals(next)) {
-                ClusterVersion.require(next, newest, "this change");
-            }
-        }
-        return next;
     }
 
     // ---- ballots

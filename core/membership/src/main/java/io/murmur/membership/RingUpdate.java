@@ -152,7 +152,7 @@ sealed interface RingUpdate {
 
         @Override
         public Ring applyTo(@Nullable Ring ring) throws RingSteps.Refused {
-            ClusterVersion.require(Objects.requireNonNull(ring), ClusterVersion.V6, "changing users");
+            Objects.requireNonNull(ring);
             try {
                 return ClusterVersion.nextRing(ring, ring.version()).withUsers(change.apply(ring.users()));
             } catch (IllegalArgumentException e) {

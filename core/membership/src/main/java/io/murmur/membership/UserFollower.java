@@ -6,7 +6,6 @@ import io.murmur.cluster.message.GossipMessage.Ping;
 import io.murmur.cluster.message.GossipMessage.Pong;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.ClusterUsers;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import java.time.Duration;
@@ -53,8 +52,7 @@ public final class UserFollower {
      * Starts to follow the ring. Call it at most once.
      *
      * @param id a random id for the pings
-     * @param initial the users to propose if the cluster has never had any, or {@link ClusterUsers#UNSET}; they also
-     *     apply while the ring's version cannot store users
+     * @param initial the users to propose if the cluster has never had any, or {@link ClusterUsers#UNSET}
      * @param listener may receive the same users repeatedly
      */
     public void start(long id, ClusterUsers initial, Consumer<ClusterUsers> listener) {
@@ -98,13 +96,11 @@ public final class UserFollower {
                 || (isRegionEnough
                         && confirmedShare(ring, member -> member.region().equals(self.region())) >= 0.5);
         boolean isUnset = ring.users().equals(ClusterUsers.UNSET);
-        ClusterUsers users = isUnset ? initial : ring.users();
-        boolean hasNone = users.equals(ClusterUsers.UNSET);
-        if (isUnset && !hasNone && ring.version() >= ClusterVersion.V6) {
+        if (isUnset && !initial.equals(ClusterUsers.UNSET)) {
             // If another ring wins the epoch, its adoption repeats this check.
             consensus.endEpoch(ring.withUsers(initial));
-        } else if (hasCaughtUp || hasNone) {
-            listener.accept(users);
+        } else if (hasCaughtUp || isUnset) {
+            listener.accept(ring.users());
         }
     }
 

@@ -62,8 +62,7 @@ class IdentityVerifierTest {
                         new EndpointAttributes(
                                 member, 0, 0, EndpointStatus.UP, EndpointLoad.NONE, "", ClusterVersion.SUPPORTED)),
                 isConnected,
-                Duration.ofHours(1),
-                false);
+                Duration.ofHours(1));
     }
 
     private void advance(Duration time) {

@@ -99,17 +99,6 @@ public record CacheSettings(
                 name, replicas, readLevel, writeLevel, durability, timeToLive, other, events, isCompressed);
     }
 
-    /** Returns the most similar settings that release 0.2.0 can decode. */
-    public CacheSettings toLegacy() {
-        CacheSizeLimit limit = sizeLimit.withLegacyEviction();
-        return new CacheSettings(name, replicas, readLevel, writeLevel, durability, timeToLive, limit, events, true);
-    }
-
-    /** Returns whether release 0.2.0 can decode these settings. */
-    public boolean isLegacy() {
-        return equals(toLegacy());
-    }
-
     /** Returns whether users may give a cache this name. */
     public static boolean isValidName(String name) {
         int length = name.length();

@@ -87,24 +87,6 @@ public record CacheSizeLimit(long maxBytes, long maxEntries, Eviction eviction) 
         }
     }
 
-    /** Returns this limit with the most similar of the policies that release 0.2.0 has. */
-    public CacheSizeLimit withLegacyEviction() {
-        return new CacheSizeLimit(
-                maxBytes,
-                maxEntries,
-                switch (eviction) {
-                    case LFU, LRU, TTL, WRITTEN, NONE -> eviction;
-                    case ALLKEYS_LFU -> Eviction.LFU;
-                    case RANDOM -> Eviction.LRU;
-                    case VOLATILE_LFU, VOLATILE_LRU, VOLATILE_RANDOM -> Eviction.TTL;
-                });
-    }
-
-    /** Returns whether release 0.2.0 has this policy. */
-    public boolean hasLegacyEviction() {
-        return equals(withLegacyEviction());
-    }
-
     /** Returns whether a byte or entry limit is set. */
     public boolean isBounded() {
         return maxBytes != Long.MAX_VALUE || maxEntries != Long.MAX_VALUE;

@@ -6,9 +6,8 @@ import org.junit.jupiter.api.Test;
 
 class SecretHashTest {
 
-    /** Release 0.2.0 computed these hashes. */
     @Test
-    void verifiesReleasedPasswordHashes() {
+    void verifiesKnownPasswordHashes() {
         assertHash("", "1SowFvcyM8WmWKE5mw1mE6SzWhTrQkI1ozLfFjQpvY4=");
         assertHash("secret", "tiKWHy4FAGCWE8gn6GtKhaxD2OeeAUUWXFT/p1aaNl8=");
         assertHash("pässwörd", "Kfxd4gVEVJAUWyEM9/KuB1B0aQFq+qVyrFi44QnyZ4k=");

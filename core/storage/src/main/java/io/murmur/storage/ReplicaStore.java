@@ -256,14 +256,6 @@ public final class ReplicaStore implements AutoCloseable {
         log.startRecycling(salts);
     }
 
-    /**
-     * Starts to maintain the {@link ProgressFile}. Call it once the cluster has version 6, because an older release
-     * would change the other files without it. Thread-safe.
-     */
-    public void recordProgress() {
-        threads.log().execute(progress::enable);
-    }
-
     /** Sets the rule that selects the values to accept below the free-disk floor. By default, there are none. */
     public void setGrowthRule(GrowthRule rule) {
         growth = rule;

@@ -46,7 +46,6 @@ final class SeededStore {
         ReplicaStore opened =
                 ReplicaStore.open(settings, faults, threads, threads.threads(), (reason, cause) -> fatal.add(reason));
         opened.recycleLogSegments(salts);
-        opened.recordProgress();
         return opened;
     }
 

@@ -8,6 +8,7 @@ import io.murmur.cluster.Network;
 import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.ClockMessage.Probe;
 import io.murmur.cluster.message.ClockMessage.Reading;
+import io.murmur.cluster.message.Uptime;
 import io.murmur.engine.clock.ClusterClock.Snapshot;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +66,7 @@ public final class ClockMonitor {
             Clock system,
             Loop loop,
             Network network,
+            Supplier<Uptime> uptime,
             Predicate<NodeId> connected,
             Runnable onRound,
             Consumer<ClockStatus> onStatus) {}
@@ -208,7 +211,14 @@ public final class ClockMonitor {
 
     private void probe(NodeId node, boolean hasChanged) {
         if (environment.connected().test(node)) {
-            environment.network().send(node, new Probe(clock.monotonicNanos(), hasChanged));
+            environment
+                    .network()
+                    .send(
+                            node,
+                            new Probe(
+                                    clock.monotonicNanos(),
+                                    hasChanged,
+                                    environment.uptime().get()));
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.murmur.cluster.ClockStatus;
 import io.murmur.cluster.Loop;
 import io.murmur.cluster.Timers;
+import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Clock;
 import io.murmur.model.NodeId;
 import io.murmur.model.ring.Member;
@@ -30,6 +31,7 @@ class ClockMonitorTest {
                         new StallingClock(readsBeforeStall),
                         new IdleLoop(),
                         (to, message) -> {},
+                        () -> new Uptime(1, 0),
                         node -> false,
                         () -> {},
                         status -> {}),

@@ -68,9 +68,8 @@ record MasterIdentity(String runId, String formerReplicationId, long application
         if (parts.size() != 4) {
             throw new IllegalArgumentException(text);
         }
-        // Release 0.2.0 saved only whether there was such input.
-        long replicatedBytes = Long.parseLong(parts.get(3).replace("false", "0").replace("true", "-1"));
-        return new MasterIdentity(parts.get(0), parts.get(1), Long.parseLong(parts.get(2)), replicatedBytes);
+        return new MasterIdentity(
+                parts.get(0), parts.get(1), Long.parseLong(parts.get(2)), Long.parseLong(parts.get(3)));
     }
 
     /** Returns whether this is the same process, and it has been a master since then. */

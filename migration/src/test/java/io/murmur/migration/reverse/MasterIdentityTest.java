@@ -13,9 +13,9 @@ class MasterIdentityTest {
         "same:0:6:70, true",
         "same:0:6:99, false",
         "same:0:0:70, false",
-        "restarted:0:0:false, false",
-        "restarted:0:1:false, true",
-        "promoted:1:9:true, false"
+        "restarted:0:0:0, false",
+        "restarted:0:1:0, true",
+        "promoted:1:9:-1, false"
     })
     void noticesWritesOfApplications(String now, boolean expected) {
         MasterIdentity master = MasterIdentity.parse(now);

@@ -342,11 +342,9 @@ public final class ConfigurationReader {
             }
             return named;
         });
-        boolean isCombined = get(Setting.RESP_COMBINED_PORT, Setting::parseBoolean);
         return new RespSettings(
                 number(Setting.RESP_PORT, 0, 65535),
-                isCombined,
-                extraPorts(isCombined),
+                extraPorts(),
                 cache,
                 number(Setting.RESP_MAX_CONNECTIONS, 1, 1_000_000),
                 get(Setting.RESP_CACHE_BY_PREFIX, Setting::parseBoolean),
@@ -361,12 +359,8 @@ public final class ConfigurationReader {
                 memory.heapBytes());
     }
 
-    private List<ExtraPort> extraPorts(boolean isCombined) {
+    private List<ExtraPort> extraPorts() {
         int externalCluster = number(Setting.EXTERNAL_RESP_CLUSTER_MODE_PORT, 0, 65535);
-        if (externalCluster == 0 && isCombined) {
-            // Where ports are mapped one by one, only the mapped Redis port is known to be reachable.
-            externalCluster = number(Setting.EXTERNAL_RESP_PORT, 0, 65535);
-        }
         int externalSentinel = number(Setting.EXTERNAL_RESP_SENTINEL_PORT, 0, 65535);
         List<ExtraPort> ports = new ArrayList<>();
         extraPort(ServerMode.CLUSTER, Setting.RESP_CLUSTER_MODE_PORT, CLUSTER_MODE_PORT_OFFSET, externalCluster)

@@ -41,11 +41,6 @@ public enum Setting {
             "",
             "the port for Redis Sentinel clients, on 'host', or 'off'; 0 picks a free port; by default 'resp.port'"
                     + " + 20000 if that is below 32768 and not in use, or else a free port"),
-    RESP_COMBINED_PORT(
-            "resp.combined-port",
-            "false",
-            "whether 'resp.port' also serves cluster and Sentinel clients, as in release 0.2.0; clients that detect"
-                    + " the kind of server then treat it as a cluster"),
     RESP_CACHE("resp.cache", "default", "the cache that Redis clients use unless they select another"),
     RESP_SERIAL_LEVEL(
             "resp.serial-level",
@@ -79,8 +74,7 @@ public enum Setting {
     EXTERNAL_RESP_CLUSTER_MODE_PORT(
             "external.resp-cluster-mode-port",
             "0",
-            "the port on 'external.host' that leads to 'resp.cluster-mode-port'; 0 means 'external.resp-port' if"
-                    + " that and 'resp.combined-port' are set, or else the same number"),
+            "the port on 'external.host' that leads to 'resp.cluster-mode-port'; 0 means the same number"),
     EXTERNAL_RESP_SENTINEL_PORT(
             "external.resp-sentinel-port",
             "0",

@@ -4,9 +4,6 @@ import io.murmur.cluster.Requester;
 import io.murmur.cluster.timing.RequestTimes;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.engine.Receiver;
-import io.murmur.model.CacheSettings;
-import io.murmur.model.ring.ClusterVersion;
-import io.murmur.model.ring.Ring;
 import io.murmur.node.pubsub.TopicConnection;
 import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
@@ -22,7 +19,6 @@ import io.murmur.transport.MemoryReservation;
 import io.murmur.transport.Outbox;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -322,23 +318,10 @@ final class ClientCalls {
 
     /** Returns a reply that the client can decode, although the cluster may have a newer version than its protocol. */
     private ClientReply inClientProtocol(ClientReply reply) {
-        if (reply instanceof ClientReply.RingReply m && m.sinceVersion() > protocol) {
-            Ring ring = m.ring()
-                    .withCaches(
-                            inClientProtocol(m.ring().caches().values()),
-                            m.ring().closed());
-            return new ClientReply.RingReply(
-                    m.id(), m.epoch(), ring.withVersion(protocol), m.wallMillis(), m.leadMillis());
-        }
-        return reply instanceof ClientReply.CachesReply m
-                ? new ClientReply.CachesReply(m.id(), m.epoch(), inClientProtocol(m.caches()))
+        return reply instanceof ClientReply.RingReply m && m.sinceVersion() > protocol
+                ? new ClientReply.RingReply(
+                        m.id(), m.epoch(), m.ring().withVersion(protocol), m.wallMillis(), m.leadMillis())
                 : reply;
-    }
-
-    private List<CacheSettings> inClientProtocol(Collection<CacheSettings> caches) {
-        return caches.stream()
-                .map(cache -> protocol < ClusterVersion.V6 ? cache.toLegacy() : cache)
-                .toList();
     }
 
     private void reply(ClientReply response) {

@@ -306,8 +306,6 @@ class ConfigurationReaderTest {
         assertThat(ports(ExtraPort::port, "resp.cluster-mode-port", "off", "resp.sentinel-port", "7000"))
                 .containsExactly(7000);
 
-        assertThat(externalPorts("resp.combined-port", "false")).containsExactly(0, 0);
-        assertThat(externalPorts("resp.combined-port", "true")).containsExactly(1, 0);
         assertThat(externalPorts("external.resp-cluster-mode-port", "2")).containsExactly(2, 0);
         assertThat(externalPorts("external.resp-sentinel-port", "3")).containsExactly(0, 3);
     }

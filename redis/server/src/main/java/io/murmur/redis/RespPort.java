@@ -65,7 +65,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.SocketAddress;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -241,7 +240,7 @@ public final class RespPort implements RespServer.Host {
             Executor worker)
             throws IOException {
         Map<ServerMode, RespServer.Binding> bindings = new LinkedHashMap<>();
-        bindings.put(settings.mode(), bootstrap -> binder.bind(bootstrap, settings.port(), "resp.port"));
+        bindings.put(ServerMode.STANDALONE, bootstrap -> binder.bind(bootstrap, settings.port(), "resp.port"));
         settings.extraPorts().forEach(extra -> bindings.put(extra.mode(), bootstrap -> bind(binder, bootstrap, extra)));
         server.listen(acceptor, loops, keeper == null ? ignored -> {} : keeper::add, bindings);
         timer.scheduleWithFixedDelay(
@@ -273,7 +272,7 @@ public final class RespPort implements RespServer.Host {
 
     /** Returns the number of the Redis port, or 0 if it is not bound. */
     public int port() {
-        return server.port(settings.mode());
+        return server.port(ServerMode.STANDALONE);
     }
 
     /** Returns the numbers to advertise for a bound extra port, or null if it is disabled. */
@@ -299,10 +298,11 @@ public final class RespPort implements RespServer.Host {
     }
 
     private void updateRedirects(RedisTopology topology) {
-        BitSet localSlots = masterSlots.get(cache().replicas()).localSlots();
+        // Computes the slot map, which connections only look up.
+        masterSlots.get(cache().replicas());
         if (!topology.equals(lastHealthyTopology) && topology.isMostlyHealthy()) {
             lastHealthyTopology = topology;
-            server.redirects().addSlotMap(localSlots, redirectTargets(topology));
+            server.redirects().setAlternatives(redirectTargets(topology));
         }
     }
 

@@ -10,7 +10,6 @@ import java.util.List;
  * Configuration of the Redis ports.
  *
  * @param port the TCP port, or 0 to pick a free port
- * @param isCombined whether {@code port} also serves cluster and Sentinel clients
  * @param extraPorts the cluster-mode port and the Sentinel port, unless they are disabled
  * @param cache the default cache of a new connection
  * @param maxConnections the maximum number of concurrent connections
@@ -21,7 +20,6 @@ import java.util.List;
  */
 public record RespSettings(
         int port,
-        boolean isCombined,
         List<ExtraPort> extraPorts,
         CacheSettings cache,
         int maxConnections,
@@ -39,9 +37,4 @@ public record RespSettings(
      * @param externalPort the port that external clients are given, or 0 for the listening port
      */
     public record ExtraPort(ServerMode mode, String setting, int port, boolean isDefault, int externalPort) {}
-
-    /** Returns the kind of server that {@link #port} presents. */
-    public ServerMode mode() {
-        return isCombined ? ServerMode.COMBINED : ServerMode.STANDALONE;
-    }
 }

@@ -85,8 +85,7 @@ final class SnapshotReadMutants {
     /** A node keeps its process id after a restart, so that the uptimes of different processes are compared. */
     static final Mutant REUSE_PROCESS_ID = new Mutant(
             "SnapshotReadTest#restartDoesNotMakeCellsLookOld", onSent(Message.class, message -> switch (message) {
-                case ClockMessage.Probe it
-                when it.uptime() != null ->
+                case ClockMessage.Probe it ->
                     new ClockMessage.Probe(
                             it.id(), it.hasChanged(), new Uptime(0, it.uptime().nanos()));
                 case PeerReply.ReadReply it ->

@@ -14,12 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks which nodes run the previous build, and reports a violation if one of them meets anything newer. Both builds
- * are the current code. Only the newer one supports {@link ClusterVersion#TEST_ONLY}.
+ * are the current code. The previous one supports only the oldest cluster version, and the other also
+ * {@link ClusterVersion#TEST_ONLY}.
  */
 public final class InstalledBuilds {
 
     private static final VersionRange PREVIOUS =
-            new VersionRange(ClusterVersion.RELEASED.newest(), ClusterVersion.RELEASED.newest());
+            new VersionRange(ClusterVersion.RELEASED.oldest(), ClusterVersion.RELEASED.oldest());
 
     /**
      * The build of one process.

@@ -1,9 +1,7 @@
 package io.murmur.cluster.message;
 
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.Fixed;
-import org.jspecify.annotations.Nullable;
 
 /** A message with which nodes compare their clocks. */
 public sealed interface ClockMessage extends PeerMessage {
@@ -13,21 +11,10 @@ public sealed interface ClockMessage extends PeerMessage {
      *
      * @param id the sender's monotonic time in nanoseconds, from which it later computes the round-trip time
      * @param hasChanged whether the sender's clock has changed, so that the receiver should probe it in turn
-     * @param uptime the sender's uptime, for multi-key reads; null before cluster version 6
+     * @param uptime the sender's uptime, for multi-key reads
      */
     @Wire(110)
-    record Probe(long id, boolean hasChanged, @Nullable Uptime uptime) implements ClockMessage {
-
-        /** Creates a probe without an uptime. */
-        public Probe(long id, boolean hasChanged) {
-            this(id, hasChanged, null);
-        }
-
-        @Override
-        public int sinceVersion() {
-            return uptime == null ? ClusterVersion.V5 : ClusterVersion.V6;
-        }
-    }
+    record Probe(long id, boolean hasChanged, Uptime uptime) implements ClockMessage {}
 
     /**
      * Answers the {@link Probe} with the same id.

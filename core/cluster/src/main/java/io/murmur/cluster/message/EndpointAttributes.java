@@ -1,7 +1,10 @@
 package io.murmur.cluster.message;
 
+import static io.murmur.protocol.schema.WireLimits.MAX_PORT;
+
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.VersionRange;
+import io.murmur.protocol.schema.Wire.Max;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -17,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param versions the cluster versions that the node supports
  * @param external the address for clients outside the nodes' network, or null
  * @param clusterMode the ports for Redis cluster clients, or null if they use {@code respPort}
- * @param sentinel the ports for Sentinel clients, or null if there are none or the cluster version is below 6
+ * @param sentinel the ports for Sentinel clients, or null if there are none
  */
 public record EndpointAttributes(
         Member member,
-        int httpPort,
-        int respPort,
+        @Max(MAX_PORT) int httpPort,
+        @Max(MAX_PORT) int respPort,
         EndpointStatus status,
         EndpointLoad load,
-        String release,
+        @Max(Member.MAX_TEXT_BYTES) String release,
         VersionRange versions,
         @Nullable ExternalAddress external,
         @Nullable AdvertisedPorts clusterMode,
@@ -63,10 +66,5 @@ public record EndpointAttributes(
     public EndpointAttributes withLoad(EndpointLoad next) {
         return new EndpointAttributes(
                 member, httpPort, respPort, status, next, release, versions, external, clusterMode, sentinel);
-    }
-
-    public EndpointAttributes withSentinel(@Nullable AdvertisedPorts next) {
-        return new EndpointAttributes(
-                member, httpPort, respPort, status, load, release, versions, external, clusterMode, next);
     }
 }

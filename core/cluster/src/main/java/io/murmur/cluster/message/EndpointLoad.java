@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param p99Micros the 99th percentile latency of those requests, or 0 if there were none
  * @param hints the number of hints stored for other nodes
  * @param partitionsCaughtUp the number of partitions already streamed in the current ring change
- * @param vitals null before the first measurement, and while the cluster version is below 6
+ * @param vitals null before the first measurement
  */
 public record EndpointLoad(
         long storedBytes,
@@ -50,9 +50,5 @@ public record EndpointLoad(
 
     public EndpointLoad withPartitionsCaughtUp(int partitions) {
         return new EndpointLoad(storedBytes, requestsPerSecond, p99Micros, hints, partitions, vitals);
-    }
-
-    public EndpointLoad withoutVitals() {
-        return new EndpointLoad(storedBytes, requestsPerSecond, p99Micros, hints, partitionsCaughtUp, null);
     }
 }

@@ -1,7 +1,6 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.ring.CacheSteps;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.As;
 import io.murmur.protocol.schema.Wire.Size;
@@ -15,9 +14,4 @@ public record FullCaches(
 
     /** The time for which the list applies, unless the sender repeats or replaces it. */
     public static final Duration VALIDITY = Duration.ofSeconds(5);
-
-    @Override
-    public int sinceVersion() {
-        return ClusterVersion.V6;
-    }
 }

@@ -1,7 +1,6 @@
 package io.murmur.cluster.message;
 
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.schema.Wire;
 import io.murmur.protocol.schema.Wire.Size;
 import java.util.List;
@@ -35,12 +34,7 @@ public sealed interface GossipMessage extends PeerMessage {
             @Size(MAX_ENTRIES) List<EndpointDigest> digests,
             @Size(MAX_ENTRIES) List<NodeId> requests,
             @Size(MAX_ENTRIES) List<EndpointState> states)
-            implements GossipMessage {
-        @Override
-        public int sinceVersion() {
-            return versionOf(states);
-        }
-    }
+            implements GossipMessage {}
 
     /**
      * The reply to an {@link Ack}, or to an Ack2 that contains requests. A reply to an Ack2 contains no requests, which
@@ -53,12 +47,7 @@ public sealed interface GossipMessage extends PeerMessage {
     record Ack2(
             long id,
             @Size(MAX_ENTRIES) List<NodeId> requests,
-            @Size(MAX_ENTRIES) List<EndpointState> states) implements GossipMessage {
-        @Override
-        public int sinceVersion() {
-            return versionOf(states);
-        }
-    }
+            @Size(MAX_ENTRIES) List<EndpointState> states) implements GossipMessage {}
 
     /** Probes whether the receiver is alive. */
     @Wire(63)
@@ -71,12 +60,4 @@ public sealed interface GossipMessage extends PeerMessage {
     /** The reply to a {@link Ping} or {@link PingRequest}. Carries the probed node's digest with a new heartbeat. */
     @Wire(65)
     record Pong(long id, EndpointDigest digest) implements GossipMessage {}
-
-    private static int versionOf(List<EndpointState> states) {
-        return states.stream()
-                        .map(EndpointState::attributes)
-                        .anyMatch(node -> node.sentinel() != null || node.load().vitals() != null)
-                ? ClusterVersion.V6
-                : ClusterVersion.V5;
-    }
 }

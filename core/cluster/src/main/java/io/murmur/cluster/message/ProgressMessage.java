@@ -1,6 +1,5 @@
 package io.murmur.cluster.message;
 
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.protocol.schema.Wire;
 
 /** A message with which nodes detect that a data directory was rolled back. */
@@ -24,9 +23,4 @@ public record ProgressMessage(long id, Body body) implements PeerMessage {
     /** Notifies the receiver that an operator accepts the loss of the data that it cannot rebuild. Has no reply. */
     @Wire(3)
     public record AcceptLoss() implements Body {}
-
-    @Override
-    public int sinceVersion() {
-        return ClusterVersion.V6;
-    }
 }

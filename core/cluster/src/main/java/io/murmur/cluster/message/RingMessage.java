@@ -42,7 +42,7 @@ public sealed interface RingMessage extends PeerMessage {
 
         @Override
         public int sinceVersion() {
-            return accepted == null ? ClusterVersion.V5 : accepted.version();
+            return accepted == null ? ClusterVersion.RELEASED.oldest() : accepted.version();
         }
     }
 

@@ -1,8 +1,5 @@
 package io.murmur.cluster.wire;
 
-import io.murmur.cluster.message.AdvertisedPorts;
-import io.murmur.cluster.message.EndpointLoad;
-import io.murmur.cluster.message.ExternalAddress;
 import io.murmur.cluster.message.PeerMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
@@ -31,9 +28,6 @@ import java.util.Arrays;
         name = "PeerFormat",
         messages = {ClientRequest.class, ClientReply.class, PeerMessage.class, Handshake.class},
         parts = {
-            AdvertisedPorts.class,
-            EndpointLoad.Vitals.class,
-            ExternalAddress.class,
             PeerReply.AppliedOperation.class,
             PeerReply.History.class,
             PeerReply.ProposalRecord.class,
@@ -47,7 +41,6 @@ import java.util.Arrays;
             ClientFormat.class,
             ClockCodec.class,
             FieldCodec.class,
-            GossipCodec.class,
             PackedChanges.class,
             PeerCodec.class,
             RingCodec.class,

@@ -1,7 +1,6 @@
 package io.murmur.model.ring;
 
 import io.murmur.model.CacheSettings;
-import io.murmur.model.CacheSizeLimit;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -43,7 +42,6 @@ public final class CacheSteps {
                 throw new RingSteps.Refused("the limit of " + MAX_CACHES + " caches is reached; drop one first");
             }
             ReplicationSteps.checkCacheFactor(ring, name, create.settings().replicas());
-            checkVersion(ring, create.settings());
             caches.put(name, create.settings());
         } else if (change instanceof CacheChange.Alter alter) {
             CacheSettings existing = requireExisting(previous, name);
@@ -54,7 +52,6 @@ public final class CacheSteps {
                 throw new RingSteps.Refused("cache '" + name + "' has " + existing.replicas()
                         + " replicas; change that number with 'murmur ring replicas'");
             }
-            checkVersion(ring, alter.settings());
             caches.put(name, alter.settings());
         } else if (change instanceof CacheChange.Close) {
             requireExisting(previous, name);
@@ -102,18 +99,5 @@ public final class CacheSteps {
             throw new RingSteps.Refused("there is no cache '" + name + "'");
         }
         return existing;
-    }
-
-    private static void checkVersion(Ring ring, CacheSettings cache) throws RingSteps.Refused {
-        if (!cache.isCompressed()) {
-            ClusterVersion.require(ring, ClusterVersion.V6, "the compression setting");
-        }
-        CacheSizeLimit limit = cache.sizeLimit();
-        if (!limit.hasLegacyEviction()) {
-            ClusterVersion.require(
-                    ring,
-                    ClusterVersion.V6,
-                    "the eviction policy " + limit.eviction().settingName());
-        }
     }
 }

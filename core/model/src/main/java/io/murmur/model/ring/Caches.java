@@ -45,7 +45,6 @@ public final class Caches {
     private final long maxBytes;
     private final List<Runnable> listeners = new ArrayList<>();
     private volatile Definitions definitions;
-    private volatile boolean needsLegacyEviction;
     private volatile @Nullable CacheSettings functions;
 
     /**
@@ -117,7 +116,6 @@ public final class Caches {
     private void define(Map<String, CacheSettings> open, Map<String, CacheSettings> closed, Ring ring) {
         functions = new CacheSettings(
                 FUNCTIONS, ring.replicas(), Consistency.QUORUM, Consistency.QUORUM, Durability.FSYNC, null);
-        needsLegacyEviction = ring.version() < ClusterVersion.V6;
         Definitions previous = definitions;
         Map<String, CacheSettings> systemCaches = systemCachesOf(
                 Stream.of(open.values(), closed.values(), List.of(functions)).flatMap(Collection::stream));
@@ -227,11 +225,6 @@ public final class Caches {
     /** Returns whether a per-cache or node-wide size limit applies to the cache. */
     public boolean isBounded(CacheSettings cache) {
         return cache.sizeLimit().isBounded() || maxBytes != Long.MAX_VALUE;
-    }
-
-    /** Returns whether the cluster's version has only the {@linkplain CacheSizeLimit#hasLegacyEviction legacy} policies. */
-    public boolean needsLegacyEviction() {
-        return needsLegacyEviction;
     }
 
     /** Returns the names of all open caches. */

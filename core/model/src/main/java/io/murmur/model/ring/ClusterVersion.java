@@ -10,12 +10,6 @@ public final class ClusterVersion {
     /** The newest version of this release. Its formats may change until a release with this version is published. */
     public static final int CURRENT = 7;
 
-    /** The version of release 0.2.0. */
-    public static final int V5 = 5;
-
-    /** The version of release 0.3.0. */
-    public static final int V6 = 6;
-
     /** The versions of the clusters in which this release can run. */
     public static final VersionRange RELEASED = new VersionRange(CURRENT, CURRENT);
 

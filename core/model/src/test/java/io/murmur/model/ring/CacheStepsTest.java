@@ -93,35 +93,4 @@ class CacheStepsTest {
         assertThat(changed.members()).contains(third);
         assertThat(changed.caches()).containsValue(OTHER);
     }
-
-    @Test
-    void rejectsCompressionSettingUntilAllNodesAreUpgraded() {
-        CacheSettings plain = new CacheSettings(
-                CACHE.name(),
-                CACHE.replicas(),
-                CACHE.readLevel(),
-                CACHE.writeLevel(),
-                CACHE.durability(),
-                CACHE.timeToLive(),
-                CACHE.sizeLimit(),
-                CACHE.events(),
-                false);
-
-        assertRejected(RING.withVersion(ClusterVersion.V5), new CacheChange.Create(plain), "compression");
-        assertThat(plain.toLegacy()).isEqualTo(CACHE);
-    }
-
-    @Test
-    void rejectsNewEvictionPolicyUntilAllNodesAreUpgraded() throws RingSteps.Refused {
-        CacheSettings volatileLru =
-                CACHE.withSizeLimit(new CacheSizeLimit(100, Long.MAX_VALUE, CacheSizeLimit.Eviction.VOLATILE_LRU));
-        CacheChange alter = new CacheChange.Alter(CACHE, volatileLru);
-        Ring created = with(new CacheChange.Create(CACHE));
-
-        assertRejected(RING.withVersion(ClusterVersion.V5), new CacheChange.Create(volatileLru), "volatile-lru");
-        assertRejected(created.withVersion(ClusterVersion.V5), alter, "volatile-lru");
-        assertThat(CacheSteps.change(created.withVersion(ClusterVersion.V6), alter)
-                        .caches())
-                .containsValue(volatileLru);
-    }
 }

@@ -34,7 +34,7 @@ final class CacheSettingsCodec {
     /** Flag in the eviction byte: the letters of the keyspace events follow. */
     private static final int WITH_EVENTS = 0x40;
 
-    /** Flag in the eviction byte: compression is disabled. From cluster version 6. */
+    /** Flag in the eviction byte: compression is disabled.  */
     private static final int UNCOMPRESSED = 0x20;
 
     /** Maximum length of a {@code notify-keyspace-events} string. */

@@ -26,7 +26,7 @@ public final class CellCodec {
     /** Tag that precedes a value other than an uncompressed string. Its {@link TypedValue#storedCode} follows. */
     private static final int TYPED = 5;
 
-    /** Tag that precedes an {@linkplain Cell#isUnsettled unsettled} cell. Only in files, from cluster version 6. */
+    /** Tag that precedes an {@linkplain Cell#isUnsettled unsettled} cell. Only in files. */
     private static final int UNSETTLED = 6;
 
     /** Includes the suffixes of a system cache and a range tombstone. */

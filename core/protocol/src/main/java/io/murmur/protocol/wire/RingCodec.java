@@ -74,9 +74,7 @@ public final class RingCodec {
         });
         out.writeCount(ring.fenced().size(), MAX_MEMBERS);
         ring.fenced().forEach(node -> writeMember(out, node));
-        if (ring.version() >= ClusterVersion.V6) {
-            out.writeText(ring.users().json(), ClusterUsers.MAX_BYTES);
-        }
+        out.writeText(ring.users().json(), ClusterUsers.MAX_BYTES);
     }
 
     /** Looks up a partition's owners. */
@@ -100,7 +98,7 @@ public final class RingCodec {
         }
     }
 
-    private static void writeMember(WireWriter out, Member member) {
+    public static void writeMember(WireWriter out, Member member) {
         CellCodec.writeNode(out, member.id());
         out.writeText(member.name(), Member.MAX_TEXT_BYTES);
         out.writeText(member.host(), Member.MAX_TEXT_BYTES);
@@ -110,15 +108,20 @@ public final class RingCodec {
         out.writeCount(member.weight(), Member.MAX_WEIGHT);
     }
 
-    private static Member readMember(WireReader in) {
-        return new Member(
-                CellCodec.readNode(in),
-                in.readText(Member.MAX_TEXT_BYTES),
-                in.readText(Member.MAX_TEXT_BYTES),
-                in.readCount(WireLimits.MAX_PORT),
-                in.readText(Member.MAX_TEXT_BYTES),
-                in.readText(Member.MAX_TEXT_BYTES),
-                in.readCount(Member.MAX_WEIGHT));
+    @Wire.Reader
+    public static Member readMember(WireReader in) {
+        try {
+            return new Member(
+                    CellCodec.readNode(in),
+                    in.readText(Member.MAX_TEXT_BYTES),
+                    in.readText(Member.MAX_TEXT_BYTES),
+                    in.readCount(WireLimits.MAX_PORT),
+                    in.readText(Member.MAX_TEXT_BYTES),
+                    in.readText(Member.MAX_TEXT_BYTES),
+                    in.readCount(Member.MAX_WEIGHT));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException("invalid member: " + e.getMessage());
+        }
     }
 
     @Wire.Reader
@@ -138,20 +141,15 @@ public final class RingCodec {
         for (int left = in.readCount(MAX_FIXED_SETTINGS); left > 0; left--) {
             fixedSettings.put(in.readText(MAX_SETTING_BYTES), in.readText(MAX_SETTING_BYTES));
         }
-        ring = ring.withFixedSettings(fixedSettings).withFenced(readFenced(in));
-        return version < ClusterVersion.V6
-                ? ring
-                : ring.withUsers(new ClusterUsers(in.readText(ClusterUsers.MAX_BYTES)));
+        return ring.withFixedSettings(fixedSettings)
+                .withFenced(readFenced(in))
+                .withUsers(new ClusterUsers(in.readText(ClusterUsers.MAX_BYTES)));
     }
 
     private static List<Member> readFenced(WireReader in) {
         List<Member> fenced = new ArrayList<>();
-        try {
-            for (int left = in.readCount(MAX_MEMBERS); left > 0; left--) {
-                fenced.add(readMember(in));
-            }
-        } catch (IllegalArgumentException e) {
-            throw new MalformedException("invalid fenced node: " + e.getMessage());
+        for (int left = in.readCount(MAX_MEMBERS); left > 0; left--) {
+            fenced.add(readMember(in));
         }
         return fenced;
     }

@@ -48,30 +48,20 @@ public final class ProgressFile {
             new EnumMap<>(Map.of(Metadata.MANIFEST, UNKNOWN, Metadata.SLOTS, UNKNOWN, Metadata.VOTES, UNKNOWN));
     private long firstSegment;
     private volatile LogPosition logEnd = LogPosition.START;
-    private boolean isEnabled;
     private Disk.@Nullable Appender file;
 
-    /** Reads the file. If there is none, nothing is written before {@link #enable}. */
+    /** Reads the file, if there is one. */
     public ProgressFile(Disk disk) throws IOException {
         this.disk = disk;
         // The previous process may have deleted the file without an fsync. It must not reappear.
         syncFolder();
-        this.isEnabled = exists();
-        ByteBuffer in = ByteBuffer.wrap(isEnabled ? disk.readAll(NAME) : new byte[0]);
+        ByteBuffer in = ByteBuffer.wrap(exists() ? disk.readAll(NAME) : new byte[0]);
         if (in.remaining() >= BODY_BYTES + Integer.BYTES
                 && in.getInt(BODY_BYTES) == checksum(in)
                 && in.getLong() == MAGIC) {
             firstSegment = in.getLong();
             logEnd = new LogPosition(in.getLong(), in.getLong());
             checksums.replaceAll((metadata, unknown) -> in.getLong());
-        }
-    }
-
-    /** Starts writing the file. */
-    public synchronized void enable() {
-        if (!isEnabled) {
-            isEnabled = true;
-            tryWrite();
         }
     }
 
@@ -132,9 +122,6 @@ public final class ProgressFile {
 
     /** Returns whether the file was written. A failure leaves it torn or with its earlier claims. */
     private synchronized boolean tryWrite() {
-        if (!isEnabled) {
-            return false;
-        }
         ByteBuffer out = ByteBuffer.allocate(BODY_BYTES + Integer.BYTES);
         LogPosition end = logEnd;
         out.putLong(MAGIC).putLong(firstSegment).putLong(end.segment()).putLong(end.offset());
@@ -174,11 +161,9 @@ public final class ProgressFile {
     }
 
     private synchronized void delete() throws IOException {
-        if (isEnabled) {
-            close();
-            disk.delete(NAME);
-            syncFolder();
-        }
+        close();
+        disk.delete(NAME);
+        syncFolder();
     }
 
     private void syncFolder() throws IOException {

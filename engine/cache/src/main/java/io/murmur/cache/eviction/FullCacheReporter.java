@@ -3,7 +3,6 @@ package io.murmur.cache.eviction;
 import io.murmur.cluster.message.FullCaches;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.NodeId;
-import io.murmur.model.ring.ClusterVersion;
 import io.murmur.model.ring.Member;
 import io.murmur.model.ring.Ring;
 import io.murmur.quorum.common.QuorumEnvironment;
@@ -27,10 +26,10 @@ final class FullCacheReporter {
 
     /** Sends the list if it has changed, or must be repeated. */
     void report(List<CacheSettings> fullCaches) {
-        Ring ring = environment.ring().current();
-        if (ring.version() < ClusterVersion.V6 || (fullCaches.isEmpty() && reported.isEmpty())) {
+        if (fullCaches.isEmpty() && reported.isEmpty()) {
             return;
         }
+        Ring ring = environment.ring().current();
         List<NodeId> peers = ring.members().stream()
                 .filter(member -> member.region().equals(ring.regionOf(environment.self()))
                         && !member.id().equals(environment.self()))

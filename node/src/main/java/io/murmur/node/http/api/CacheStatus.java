@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cache's settings and one node's usage statistics. Backup manifests also contain it.
  *
- * @param compression empty if the source is release 0.2.0
  * @param size null if neither the cache nor the node has a size limit
  */
 public record CacheStatus(
@@ -28,7 +27,7 @@ public record CacheStatus(
         String durability,
         @Nullable Double timeToLiveSeconds,
         String events,
-        @JsonInclude(Include.NON_EMPTY) String compression,
+        String compression,
         long hits,
         long misses,
         long expired,

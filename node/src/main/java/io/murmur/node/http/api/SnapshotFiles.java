@@ -1,17 +1,14 @@
 package io.murmur.node.http.api;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.murmur.storage.sstable.SavedFile;
 import java.util.List;
 
 /**
  * The response of {@code POST /snapshots}.
  *
- * @param nodeId the id of the responding node; empty if it runs release 0.2.0
+ * @param nodeId the id of the responding node
  */
-public record SnapshotFiles(
-        String id, @JsonInclude(Include.NON_EMPTY) String nodeId, List<TableFile> files) {
+public record SnapshotFiles(String id, String nodeId, List<TableFile> files) {
 
     /** An SSTable file with its unsigned checksum. Backup manifests also contain it. */
     public record TableFile(String name, long bytes, long crc32c) {

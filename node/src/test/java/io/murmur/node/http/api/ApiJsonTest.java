@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the records keep the JSON of release 0.2.0, and that they read the JSON of other releases. */
+/** Tests that the records keep their JSON, and that they read the JSON of other releases. */
 class ApiJsonTest {
 
     private static JsonNode json(String text) throws IOException {
@@ -28,7 +28,7 @@ class ApiJsonTest {
                  'nodes': [
                   {'name': 'a', 'id': '1', 'address': 'a:1', 'region': 'r', 'zone': 'z', 'weight': 1, 'state': 'alive',
                    'http': 'a:2', 'resp': '', 'loadBytes': 1, 'requestsPerSecond': 2, 'p99Seconds': 0.5, 'hintsHeld': 3,
-                   'phi': 0.1, 'epoch': 3, 'release': '0.2.0', 'oldestVersion': 4, 'newestVersion': 5, 'sinceMillis': 6,
+                   'phi': 0.1, 'epoch': 3, 'release': '1.2.3', 'oldestVersion': 4, 'newestVersion': 5, 'sinceMillis': 6,
                    'role': 'joining', 'partitions': 0, 'share': 0.0, 'votes': false,
                    'catchUp': {'done': 1, 'lastFailure': null, 'inAll': 4}},
                   {'name': 'b', 'id': '2', 'address': 'b:1', 'region': 'r', 'zone': 'z', 'weight': 1,
@@ -40,9 +40,11 @@ class ApiJsonTest {
         assertRoundTrip(CacheStatus.All.class, """
                 {'node': 'a', 'maxBytes': null, 'caches': [
                   {'name': 'x', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
-                   'timeToLiveSeconds': null, 'events': '', 'hits': 1, 'misses': 2, 'expired': 3},
+                   'timeToLiveSeconds': null, 'events': '', 'compression': 'none',
+                   'hits': 1, 'misses': 2, 'expired': 3},
                   {'name': 'y', 'replicas': 3, 'read': 'ONE', 'write': 'ALL', 'durability': 'fsync',
-                   'timeToLiveSeconds': 1.5, 'events': 'x', 'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lfu',
+                   'timeToLiveSeconds': 1.5, 'events': 'x', 'compression': 'zstd',
+                   'hits': 1, 'misses': 2, 'expired': 3, 'eviction': 'lfu',
                    'maxBytes': 9, 'maxEntries': null, 'bytes': 4, 'entries': 5, 'evicted': 6, 'evictedAgeSeconds': null,
                    'hitRatioWithHalf': 0.1, 'hitRatioWithTwice': 0.2}]}""");
         assertRoundTrip(RemovalStatus.class, """
@@ -64,7 +66,9 @@ class ApiJsonTest {
                 {'started': false, 'confirm': 'c', 'lost': ['b'], 'survivors': ['a'], 'voters': 2, 'lostVoters': 1,
                  'partitions': 4, 'caches': [{'name': 'x', 'someLost': 3, 'majorityLost': 2, 'allLost': 1}]}""");
         assertRoundTrip(SafeToStop.class, "{'nodes': [{'name': 'a', 'id': '1', 'safe': true, 'reason': null}]}");
-        assertRoundTrip(SnapshotFiles.class, "{'id': '1', 'files': [{'name': 'f', 'bytes': 2, 'crc32c': 4294967295}]}");
+        assertRoundTrip(
+                SnapshotFiles.class,
+                "{'id': '1', 'nodeId': '2', 'files': [{'name': 'f', 'bytes': 2, 'crc32c': 4294967295}]}");
         assertRoundTrip(
                 EffectiveConfig.class, "{'node': 'a', 'data': 'd', 'settings': {'k': {'value': '', 'from': 'f'}}}");
     }

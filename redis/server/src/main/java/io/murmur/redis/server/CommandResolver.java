@@ -123,10 +123,7 @@ final class CommandResolver {
     private @Nullable String redirect(Command command, byte[] key) {
         String moved = routing.redirect(key);
         // Transactions may use any keys, and clients do not follow redirects within them.
-        if (moved != null
-                || !routing.isClusterMode()
-                || session.transaction().isOpen()
-                || command.name().equals("watch")) {
+        if (moved != null || session.transaction().isOpen() || command.name().equals("watch")) {
             return moved;
         }
         MasterSlots.Assignment masters =

@@ -2,8 +2,6 @@ package io.murmur.redis.server;
 
 import io.murmur.model.Slots;
 import io.murmur.redis.command.cluster.MasterSlots;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -21,11 +19,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Standalone clients treat {@code MOVED} as an error, so they are never redirected; any node can serve any key. A
- * client is cluster-aware if it uses the cluster-mode port. Both kinds of client may use a combined Redis
- * port. There, a client counts as cluster-aware if all its keys are in slots that one slot map assigns to this node.
- * Previous maps count too, because clients use a map for as long as it works. That takes dozens of distinct keys, again
- * after each change of the map. A shutdown therefore waits for the keys of all clients to stop, so that a client that
- * is not redirected can still leave by refreshing its map.
+ * client is cluster-aware if it uses the cluster-mode port.
  */
 public final class Redirects {
 
@@ -58,29 +52,6 @@ public final class Redirects {
     private static final int KEYS_OF_CURRENT_MAP = 64;
 
     /**
-     * Number of keys to skip between samples once a client is classified as cluster-aware or not. Reduces the cost per
-     * command.
-     */
-    private static final int SKIPPED_KEYS = 7;
-
-    /**
-     * A client counts as cluster-aware once its keys cover this many of 64 slot buckets, all in slots assigned to this
-     * node.
-     */
-    private static final int MIN_BUCKETS = 32;
-
-    /**
-     * Slot maps that assign more slots to this node are ignored, because keys would not reveal whether a client is
-     * cluster-aware.
-     */
-    private static final int MAX_SLOTS = Slots.COUNT / 4 * 3;
-
-    /**
-     * Number of slot maps retained; the oldest is replaced. At most 32, because an {@code int} bit mask indexes them.
-     */
-    private static final int MAX_MAPS = 16;
-
-    /**
      * For each slot, the {@code host:port} of another node that serves it, or an empty string.
      *
      * @param external the addresses for clients outside the nodes' network
@@ -91,11 +62,6 @@ public final class Redirects {
         public static final Targets NONE =
                 new Targets(Collections.nCopies(Slots.COUNT, ""), Collections.nCopies(Slots.COUNT, ""));
     }
-
-    /** The slots that each recent slot map assigns to this node. */
-    private volatile List<BitSet> maps = List.of();
-
-    private int replaced;
 
     /** The redirect target of each slot during shutdown; null before then. */
     private volatile @Nullable Targets addresses;
@@ -109,24 +75,9 @@ public final class Redirects {
     /** The {@link System#nanoTime} of the last request for the slot map. */
     private volatile long lastRefreshNanos = System.nanoTime() - REFRESH_NANOS;
 
-    /**
-     * Records the slots that the current slot map assigns to this node. Thread-safe.
-     *
-     * @param perSlot for each slot, the {@code host:port} of another node that serves it, or an empty string
-     */
-    public synchronized void addSlotMap(BitSet slots, Targets perSlot) {
+    /** Sets the redirect targets that follow from the current slot map. Thread-safe. */
+    public void setAlternatives(Targets perSlot) {
         alternativeAddresses = perSlot;
-        if (slots.cardinality() > MAX_SLOTS || maps.contains(slots)) {
-            return;
-        }
-        List<BitSet> updated = new ArrayList<>(maps);
-        BitSet map = (BitSet) slots.clone();
-        if (updated.size() < MAX_MAPS) {
-            updated.add(map);
-        } else {
-            updated.set(replaced++ % MAX_MAPS, map);
-        }
-        maps = List.copyOf(updated);
     }
 
     /**
@@ -161,19 +112,11 @@ public final class Redirects {
     }
 
     /**
-     * Detects whether one client is cluster-aware, and redirects it. Confined to the connection's event loop unless
-     * noted.
+     * Redirects one client. Confined to the connection's event loop unless noted.
      */
     final class ClientRouting {
 
         private final boolean isExternal;
-        private final boolean isClusterMode;
-        private int keysToSkip;
-        /** Bit mask of the slot maps that assign all keys sampled in {@link #seenBuckets} to this node. */
-        private int matchingMaps;
-
-        /** Bit mask of the buckets (slot modulo 64) of the sampled keys. */
-        private long seenBuckets;
 
         private volatile boolean isClusterAware;
 
@@ -188,41 +131,26 @@ public final class Redirects {
 
         private long movedNanos;
 
-        /**
-         * Creates the state of one connection.
-         *
-         * @param isClusterMode whether the client connected to the cluster-mode port
-         */
-        ClientRouting(boolean isExternal, boolean isClusterMode) {
+        ClientRouting(boolean isExternal) {
             this.isExternal = isExternal;
-            this.isClusterMode = isClusterMode;
         }
 
-        boolean isClusterMode() {
-            return isClusterMode;
-        }
-
-        /** Returns whether the client routes commands by slot. Thread-safe. */
+        /** Returns whether the client has sent a key to the cluster-mode port. Thread-safe. */
         boolean isClusterAware() {
             return isClusterAware;
         }
 
         /**
-         * Returns the {@code MOVED} error for a key during shutdown, or null if the command should run on this node.
+         * Returns the {@code MOVED} error for a key during shutdown, or null if the command should run on this node. Call it only for the cluster-mode port.
          */
         @Nullable
         String redirect(byte[] key) {
             // A connection that never sends a key cannot be redirected, so it must not delay a shutdown.
-            if (isClusterMode && !isClusterAware) {
+            if (!isClusterAware) {
                 isClusterAware = true;
             }
             Targets perSlot = addresses;
             if (perSlot == null) {
-                if (keysToSkip > 0) {
-                    keysToSkip--;
-                } else if (!isClusterMode) {
-                    sample(Slots.of(key));
-                }
                 return null;
             }
             lastKeyNanos = System.nanoTime();
@@ -276,22 +204,6 @@ public final class Redirects {
             int slot = Slots.of(key);
             String address = (isExternal ? perSlot.external() : perSlot.internal()).get(slot);
             return !isClusterAware || address.isEmpty() ? null : "MOVED " + slot + " " + address;
-        }
-
-        private void sample(int slot) {
-            int mapsWithSlot = 0;
-            List<BitSet> known = maps;
-            for (int index = 0; index < known.size(); index++) {
-                mapsWithSlot |= known.get(index).get(slot) ? 1 << index : 0;
-            }
-            boolean stillMatches = (matchingMaps & mapsWithSlot) != 0;
-            matchingMaps = stillMatches ? matchingMaps & mapsWithSlot : mapsWithSlot;
-            seenBuckets = (stillMatches ? seenBuckets : 0) | (mapsWithSlot == 0 ? 0 : 1L << slot);
-            boolean hasEnoughSamples = Long.bitCount(seenBuckets) >= MIN_BUCKETS;
-            keysToSkip = hasEnoughSamples || mapsWithSlot == 0 ? SKIPPED_KEYS : 0;
-            if (hasEnoughSamples != isClusterAware) {
-                isClusterAware = hasEnoughSamples;
-            }
         }
     }
 }

@@ -101,12 +101,6 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private boolean isAbandoned;
     private String lastCommand = "NULL";
 
-    /**
-     * Whether the current command counts keys directly after CLUSTER NODES. {@code redis-cli --cluster} counts the keys
-     * of its seed node that way, even if the seed is a {@linkplain ServerMode#COMBINED combined} port.
-     */
-    private boolean isCountingForCluster;
-
     /** The time at which input was last received or reading last resumed, from {@link #nanoTime}. */
     private long quietSinceNanos;
 
@@ -174,7 +168,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         session.setDefaultLevels(server.host().levels());
         this.requests = new RequestStream(
                 server.boundsOf(session), server.requestBytes(), channel.eventLoop(), new RequestListener());
-        this.routing = server.redirects().new ClientRouting(isExternal(), mode == ServerMode.CLUSTER);
+        this.routing = server.redirects().new ClientRouting(isExternal());
         this.pipeline = new CommandPipeline(server.replyBudget().maxBytes(), server.pipelineBudget());
         this.auth = new ConnectionAuth(server, session, channel);
         this.resolver = new CommandResolver(server, session, routing);
@@ -526,19 +520,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         return null;
     }
 
-    /** Returns whether a command continues the sequence that {@link #isCountingForCluster} describes. */
-    private boolean countsForCluster(String command) {
-        return command.equals("cluster|countkeysinslot") || (command.equals("dbsize") && !isCountingForCluster);
-    }
-
     private void run(ResolvedCommand next, boolean isBatched) {
         long nowNanos = commandTimer.onStarted(next);
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
         PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
         slowCommands.onAdded(pending);
-        isCountingForCluster = mode == ServerMode.COMBINED
-                && (isCountingForCluster || lastCommand.equals("cluster|nodes"))
-                && countsForCluster(next.command().name());
         lastCommand = next.command().name();
         auth.onCommand(next.command());
         pipeline.add(pending, next);
@@ -719,7 +705,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public @Nullable BitSet masterSlots() {
-        return mode == ServerMode.CLUSTER || isCountingForCluster
+        return mode == ServerMode.CLUSTER
                 ? server.host().masterSlots().get(session.cache().replicas()).localSlots()
                 : null;
     }

@@ -10,9 +10,7 @@ public enum ServerMode {
     /** A master of a Redis Cluster, which reports only the keys of its own slots. */
     CLUSTER,
     /** A Sentinel, which has no keys. */
-    SENTINEL,
-    /** A server with all keys that claims to be in a Redis Cluster, and also acts as a Sentinel. */
-    COMBINED;
+    SENTINEL;
 
     private static final Set<String> SENTINEL_COMMANDS = Set.of(
             "acl auth client command hello info ping psubscribe punsubscribe quit role sentinel subscribe unsubscribe"
@@ -21,21 +19,16 @@ public enum ServerMode {
     /** Returns whether a server of this kind knows a command or subcommand. */
     public boolean knows(Command command) {
         String name = command.topLevelName();
-        return this == SENTINEL ? SENTINEL_COMMANDS.contains(name) : isSentinel() || !name.equals("sentinel");
+        return this == SENTINEL ? SENTINEL_COMMANDS.contains(name) : !name.equals("sentinel");
     }
 
     /** Returns whether the port serves cluster clients. */
     public boolean isCluster() {
-        return this == CLUSTER || this == COMBINED;
-    }
-
-    /** Returns whether the port serves Sentinel clients. */
-    public boolean isSentinel() {
-        return this == SENTINEL || this == COMBINED;
+        return this == CLUSTER;
     }
 
     /** Returns the mode that {@code HELLO} and {@code INFO} report. */
     public String text() {
-        return (this == COMBINED ? CLUSTER : this).name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT);
     }
 }

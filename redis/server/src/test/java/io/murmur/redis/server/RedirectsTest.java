@@ -7,9 +7,7 @@ import io.murmur.redis.backend.RedisTopology;
 import io.murmur.redis.command.cluster.MasterSlots;
 import io.murmur.redis.command.cluster.SlotMapTest;
 import java.nio.charset.StandardCharsets;
-import java.util.BitSet;
 import java.util.Collections;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -17,10 +15,8 @@ import org.junit.jupiter.api.Test;
 /** Tests which clients are redirected when this node shuts down or stalls. */
 class RedirectsTest {
 
-    private static final int THIRD = Slots.COUNT / 3;
-
     private final Redirects redirects = new Redirects();
-    private Redirects.ClientRouting routing = redirects.new ClientRouting(false, false);
+    private Redirects.ClientRouting routing = redirects.new ClientRouting(false);
     private boolean hasPassword;
 
     static Redirects.Targets targets(String host) {
@@ -33,39 +29,15 @@ class RedirectsTest {
         return ("key-" + number).getBytes(StandardCharsets.UTF_8);
     }
 
-    private void assignSlots(int first, int end) {
-        BitSet slots = new BitSet();
-        slots.set(first, end);
-        redirects.addSlotMap(slots, targets("another"));
-    }
-
-    /** Simulates up to 1,000 commands on keys in the matching slots. */
-    private void sendCommands(IntPredicate slots) {
-        IntStream.range(0, 100_000)
-                .mapToObj(RedirectsTest::key)
-                .filter(key -> slots.test(Slots.of(key)))
-                .limit(1000)
-                .forEach(key -> assertThat(routing.redirect(key)).isNull());
-    }
-
     private @Nullable String redirectOfFoo() {
         redirects.startRedirecting(targets("other"));
         return routing.redirect("foo".getBytes(StandardCharsets.UTF_8));
     }
 
     @Test
-    void redirectsClientThatUsesOnlyLocalSlots() {
-        assignSlots(0, THIRD);
-
-        sendCommands(slot -> slot < THIRD);
-
-        assertThat(redirectOfFoo()).isEqualTo("MOVED 12182 other:6379");
-    }
-
-    @Test
     void usesTargetsOfLastSlotMapIfCurrentOnesAreUnknown() {
-        assignSlots(0, THIRD);
-        sendCommands(slot -> slot < THIRD);
+        redirects.setAlternatives(targets("another"));
+        assertThat(routing.redirect(key(0))).isNull();
 
         redirects.startRedirecting(null);
 
@@ -73,20 +45,9 @@ class RedirectsTest {
     }
 
     @Test
-    void redirectsClientWithOlderSlotMap() {
-        assignSlots(0, Slots.COUNT / 2);
-        assignSlots(0, THIRD);
-
-        sendCommands(slot -> slot < Slots.COUNT / 2);
-
-        assertThat(redirectOfFoo()).startsWith("MOVED ");
-    }
-
-    @Test
     void redirectsStalledCommandOfClusterClient() {
-        assignSlots(0, THIRD);
-
-        sendCommands(slot -> slot < THIRD);
+        redirects.setAlternatives(targets("another"));
+        assertThat(routing.redirect(key(0))).isNull();
 
         assertThat(routing.redirectAfterStall("foo".getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo("MOVED 12182 another:6379");
@@ -94,56 +55,14 @@ class RedirectsTest {
 
     @Test
     void doesNotRedirectStalledCommandOfStandaloneClient() {
-        assignSlots(0, THIRD);
-
-        sendCommands(slot -> true);
+        redirects.setAlternatives(targets("another"));
 
         assertThat(routing.redirectAfterStall("foo".getBytes(StandardCharsets.UTF_8)))
                 .isNull();
     }
 
-    /** As other nodes failed in turn, every slot was assigned to this node in some slot map. */
     @Test
-    void comparesClientKeysWithEachSlotMapSeparately() {
-        assignSlots(0, Slots.COUNT / 2);
-        assignSlots(Slots.COUNT / 2, Slots.COUNT);
-
-        sendCommands(slot -> slot < Slots.COUNT / 2);
-        sendCommands(slot -> slot >= Slots.COUNT / 2);
-
-        assertThat(redirectOfFoo()).startsWith("MOVED ");
-    }
-
-    @Test
-    void doesNotRedirectClientThatUsesAllSlots() {
-        assignSlots(0, THIRD);
-
-        sendCommands(slot -> true);
-
-        assertThat(redirectOfFoo()).isNull();
-    }
-
-    @Test
-    void doesNotRedirectClientWithFewKeys() {
-        assignSlots(0, THIRD);
-
-        sendCommands(slot -> slot == Slots.of(key(0)));
-
-        assertThat(redirectOfFoo()).isNull();
-    }
-
-    @Test
-    void doesNotRedirectWhenAllSlotsAreLocal() {
-        assignSlots(0, Slots.COUNT);
-
-        sendCommands(slot -> true);
-
-        assertThat(redirectOfFoo()).isNull();
-    }
-
-    @Test
-    void redirectsClientOfClusterModePortWhateverItsKeys() {
-        routing = redirects.new ClientRouting(false, true);
+    void redirectsClientDuringShutdown() {
 
         assertThat(redirectOfFoo()).isEqualTo("MOVED 12182 other:6379");
     }
@@ -210,9 +129,9 @@ class RedirectsTest {
 
     @Test
     void redirectsExternalClientToExternalAddress() {
-        routing = redirects.new ClientRouting(true, false);
-        assignSlots(0, THIRD);
-        sendCommands(slot -> slot < THIRD);
+        routing = redirects.new ClientRouting(true);
+        redirects.setAlternatives(targets("another"));
+        assertThat(routing.redirect(key(0))).isNull();
 
         assertThat(routing.redirectAfterStall(key(0))).endsWith(" another.example:30000");
         assertThat(redirectOfFoo()).isEqualTo("MOVED 12182 other.example:30000");

@@ -10,7 +10,6 @@ import io.murmur.cluster.timing.WaitCause;
 import io.murmur.cluster.timing.WaitRecorder;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.fixtures.Await;
-import io.murmur.model.Slots;
 import io.murmur.model.ring.ClusterUsers;
 import io.murmur.redis.command.Commands;
 import io.murmur.redis.keyspace.InMemoryKeyspace;
@@ -50,7 +49,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,7 +120,7 @@ class RespConnectionTest {
     RespConnectionTest() {
         channel.pipeline()
                 .addLast(server.connection(
-                        channel, ServerMode.COMBINED, channel.eventLoop().ticker()::nanoTime));
+                        channel, ServerMode.CLUSTER, channel.eventLoop().ticker()::nanoTime));
         channel.pipeline().fireChannelActive();
     }
 
@@ -247,14 +245,7 @@ class RespConnectionTest {
         late.pipeline().addLast(server.connection(late));
         late.pipeline().fireChannelActive();
 
-        BitSet slots = new BitSet();
-        slots.set(0, Slots.COUNT / 3);
-        server.redirects().addSlotMap(slots, RedirectsTest.targets("another"));
-        IntStream.range(0, 100_000)
-                .mapToObj(number -> ("key-" + number).getBytes(StandardCharsets.UTF_8))
-                .filter(key -> slots.get(Slots.of(key)))
-                .limit(1000)
-                .forEach(routing::redirect);
+        send("get a");
 
         assertThat(routing.isClusterAware()).isTrue();
         server.redirects().startRedirecting(RedirectsTest.targets("other"));
@@ -269,7 +260,7 @@ class RespConnectionTest {
     void drainDoesNotWaitWithoutClusterClients() {
         server.redirects().startRedirecting(RedirectsTest.targets("other"));
 
-        send("get a");
+        send("ping");
 
         assertThat(server.areRedirectsPending(System.nanoTime(), 0)).isFalse();
     }
@@ -294,7 +285,6 @@ class RespConnectionTest {
         assertThat(server.areRedirectsPending(System.nanoTime(), 0)).isFalse();
     }
 
-    /** A cluster client with few keys is not redirected, and leaves only when it refreshes its slot map. */
     @Test
     void drainWaitsUntilKeysStopIfSlotMapWasRequested() {
         long quiet = Duration.ofSeconds(2).toNanos();
@@ -306,7 +296,7 @@ class RespConnectionTest {
 
         send("get a");
 
-        assertThat(started).containsOnlyKeys("get a");
+        assertThat(replies()).contains("-MOVED ");
         assertThat(server.areRedirectsPending(beforeKey + quiet, 0)).isTrue();
         assertThat(server.areRedirectsPending(beforeKey, Duration.ofSeconds(8).toNanos()))
                 .isFalse();

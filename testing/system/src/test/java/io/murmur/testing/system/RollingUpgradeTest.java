@@ -14,7 +14,6 @@ import io.murmur.client.Codec;
 import io.murmur.client.MurmurClient;
 import io.murmur.client.internal.DefaultMurmurClient;
 import io.murmur.fixtures.PreviousRelease;
-import io.murmur.fixtures.RespClient;
 import io.murmur.model.ring.ClusterVersion;
 import io.murmur.testing.system.UpgradeWorker.Command;
 import java.io.File;
@@ -46,7 +45,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Rolls a cluster from the {@link PreviousRelease} to this build, back, and up again, and then finalizes the upgrade.
- * If both have the same cluster version, this build runs with {@link ClusterVersion#TEST_ONLY}. Clients of both builds
+ * Without such a release, it starts from this build. If both have the same cluster version,
+ * this build runs with {@link ClusterVersion#TEST_ONLY}. Clients of both builds
  * run throughout: no request may fail, and nothing may be lost. Logs are in {@code target/upgrade}.
  */
 @Tag("upgrade")
@@ -72,7 +72,6 @@ class RollingUpgradeTest {
     private int collectionSize;
     private final NodeProcesses cluster = NodeProcesses.builder(FOLDER, NODES)
             .newcomers(1)
-            .defaultFoundingDelay()
             // Small memtables make each release read the other's SSTables as well as its commit log.
             .settings("partitions=64", "storage.memtable-bytes=256KiB")
             .jvmOptions(JVM_FLAGS.toArray(String[]::new))
@@ -94,7 +93,7 @@ class RollingUpgradeTest {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void rollsUpAndBackAndFinalizesWithoutFailedRequests() throws Exception {
-        Build previous = new Build(PreviousRelease.find().orElseThrow().classPath(), false);
+        Build previous = new Build(PreviousRelease.classPathOr(CLASS_PATH), false);
         Arrays.fill(builds, previous);
         cluster.checkPorts();
         cluster.prepareFolder();
@@ -124,11 +123,6 @@ class RollingUpgradeTest {
             Nodes.await("the new version has spread", () -> clusterVersion(node) == nextVersion);
         }
         assertThat(murmur(0, "upgrade", "status")).contains("no upgrade to finalize");
-        try (RespClient sentinel = new RespClient(cluster.sentinelPort(0))) {
-            Nodes.await(
-                    "the Sentinel ports have spread",
-                    () -> sentinel.run("SENTINEL SENTINELS m").contains("\"" + cluster.sentinelPort(1) + "\""));
-        }
 
         for (int node = 0; node < NODES; node++) {
             assertCountsAndMatchesKeys(node);

@@ -27,7 +27,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -65,7 +64,6 @@ class SecurityRolloutTest {
             // Long enough that a stall of the machine fails no request.
             .settings("timeouts.read=10s", "timeouts.write=10s")
             .jvmOptions("-Xmx256m", "-XX:TieredStopAtLevel=1")
-            .defaultFoundingDelay()
             .command((node, command) -> {
                 List<String> words = new ArrayList<>(command);
                 words.set(words.indexOf("-cp") + 1, classPaths[node]);
@@ -193,8 +191,7 @@ class SecurityRolloutTest {
 
     @Test
     void turnsSecurityOnWhileUpgrading() throws Exception {
-        Optional<PreviousRelease> release = PreviousRelease.find();
-        startCluster(release.isPresent() ? release.get().classPath() : CLASS_PATH, "off");
+        startCluster(PreviousRelease.classPathOr(CLASS_PATH), "off");
 
         Application plain = new Application(false);
         roll("optional", false, plain);

@@ -150,7 +150,7 @@ public final class AclCommands implements CommandGroup {
             line.append(" (cache=")
                     .append(cache)
                     .append(' ')
-                    .append(AclRules.of(user, cache, commands.apply(ServerMode.COMBINED))
+                    .append(AclRules.of(user, cache, commands.apply(ServerMode.STANDALONE))
                             .text())
                     .append(')');
         }
@@ -158,7 +158,7 @@ public final class AclCommands implements CommandGroup {
     }
 
     private AclRules globalRules(User user) {
-        return AclRules.of(user, User.ANY_CACHE, commands.apply(ServerMode.COMBINED));
+        return AclRules.of(user, User.ANY_CACHE, commands.apply(ServerMode.STANDALONE));
     }
 
     /** Returns the caches that the user's permissions name explicitly. */
@@ -182,7 +182,7 @@ public final class AclCommands implements CommandGroup {
         }
         List<Reply> selectors = new ArrayList<>();
         for (String cache : explicitCaches(user)) {
-            AclRules rules = AclRules.of(user, cache, commands.apply(ServerMode.COMBINED));
+            AclRules rules = AclRules.of(user, cache, commands.apply(ServerMode.STANDALONE));
             selectors.add(new Reply.Pairs(List.of(
                     CommandSupport.pair("commands", Reply.bulk(rules.commands())),
                     CommandSupport.pair("keys", Reply.bulk(rules.keys())),

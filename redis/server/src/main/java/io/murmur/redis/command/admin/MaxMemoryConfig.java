@@ -104,9 +104,7 @@ final class MaxMemoryConfig {
         boolean isBounded =
                 hasMaxMemory || cache.sizeLimit().maxEntries() != Long.MAX_VALUE || caches.maxBytes() != Long.MAX_VALUE;
         if (eviction == CacheSizeLimit.Eviction.LFU || eviction == CacheSizeLimit.Eviction.ALLKEYS_LFU) {
-            // Removing a limit must work during an upgrade, although that forgets the choice.
-            boolean mayForget = caches.needsLegacyEviction() && !parameters.containsKey(POLICY);
-            eviction = isBounded || mayForget ? CacheSizeLimit.Eviction.LFU : CacheSizeLimit.Eviction.ALLKEYS_LFU;
+            eviction = isBounded ? CacheSizeLimit.Eviction.LFU : CacheSizeLimit.Eviction.ALLKEYS_LFU;
         }
         if (isBounded || !policy.equals(policy()) || caches.isBounded(cache)) {
             settings.add("eviction=" + eviction.settingName());

@@ -13,7 +13,6 @@ import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.ServerMode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -132,10 +131,7 @@ public final class ClusterCommands implements CommandGroup {
             boolean isLocal = call.levels().isLocalSerial();
             boolean isExternal = call.session().connection().isExternal();
             RedisTopology visible = isLocal ? whole.withinLocalRegion() : whole;
-            // A single node is the master of all slots, so the clients of its combined port need no second port.
-            boolean staysOnPort = call.session().connection().mode() == ServerMode.COMBINED
-                    && visible.endpoints().size() == 1;
-            RedisTopology topology = staysOnPort ? visible.forClient(isExternal) : visible.forClusterClient(isExternal);
+            RedisTopology topology = visible.forClusterClient(isExternal);
             int replicas = call.session().cache().replicas();
             CachedReply cached = cachedReplies.compute(
                     name + replicas + isLocal + isExternal,

@@ -10,7 +10,6 @@ import io.murmur.redis.resp.Reply;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
-import io.murmur.redis.session.ServerMode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -151,9 +150,7 @@ public final class SentinelCommands implements CommandGroup {
         call.session().setMasterName(call.request().truncated(2));
         ClientSession.Connection connection = call.session().connection();
         CommandSupport.onResult(source.fetch(), call, topology -> {
-            List<NodeEndpoint> all = connection.mode() == ServerMode.COMBINED
-                    ? topology.redisServers(connection.isExternal())
-                    : topology.sentinels(connection.isExternal());
+            List<NodeEndpoint> all = topology.sentinels(connection.isExternal());
             call.reply(new Reply.Array(all.stream()
                     .filter(node -> !node.member().id().equals(topology.self()))
                     .map(node -> node(

@@ -9,6 +9,7 @@ import io.murmur.redis.backend.RedisTopology.NodeEndpoint;
 import io.murmur.redis.pubsub.Channels;
 import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.session.ClientSession;
+import io.murmur.redis.session.ServerMode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,7 +75,7 @@ public final class SentinelNotifier {
     }
 
     private void publish(ClientSession session, NodeEndpoint lost, RedisTopology topology) {
-        if (!session.connection().mode().isSentinel()
+        if (session.connection().mode() != ServerMode.SENTINEL
                 || !session.subscriptions().isSubscribed()) {
             return;
         }
