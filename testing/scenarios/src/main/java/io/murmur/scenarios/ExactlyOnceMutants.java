@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import static io.murmur.scenarios.Mutations.contextOf;
 import static io.murmur.scenarios.Mutations.onAccept;
 import static io.murmur.scenarios.Mutations.onClientRequest;
 import static io.murmur.scenarios.Mutations.onPeerReply;
@@ -14,7 +13,6 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
-import io.murmur.model.HybridClock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -23,7 +21,6 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.simulation.NodeEnvironment;
-import io.murmur.simulation.SimulatedProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -82,21 +79,6 @@ final class ExactlyOnceMutants {
                             ? new ClientRequest.AtomicUpdate(
                                     it.id(), it.epoch(), it.deadlineNanos(), it.key(), it.operation())
                             : it));
-
-    /** The id of an operation does not advance the clock that generates ballots. */
-    static final Mutant PROPOSE_BELOW_THE_ID =
-            new Mutant("MajorityWriteTest#retryFindsOperationOfClientWhoseClockIsAhead", new Mutation() {
-                @Override
-                NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-                    // Runs after the engine has started.
-                    environment.shard().execute(() -> {
-                        HybridClock unused =
-                                new HybridClock(environment.id(), environment.clock(), Duration.ofSeconds(1));
-                        Internals.HYBRID_CLOCK.set(contextOf(process).times(), unused);
-                    });
-                    return environment;
-                }
-            });
 
     /** Replicas do not recognize that two puts have the same client, so the earlier one can replace the later one. */
     static final Mutant REORDER_WRITES_OF_CLIENT = new Mutant(

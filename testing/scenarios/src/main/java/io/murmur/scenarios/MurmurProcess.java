@@ -318,7 +318,7 @@ final class MurmurProcess implements SimulatedProcess {
 
         @Override
         public Timers timers() {
-            return mutation.mutateTimers(loop.timers());
+            return loop.timers();
         }
     }
 
@@ -633,14 +633,10 @@ final class MurmurProcess implements SimulatedProcess {
 
     @Override
     public NodeProgress progressOf(NodeId node) {
-        Object saved = Internals.SAVED_PROGRESS.get(Internals.ROLLBACK_DETECTOR.get(engine));
+        StoredProgress stored = StoredProgress.read(environment.disk());
         return node.equals(environment.id())
-                ? new NodeProgress(
-                        (long) Internals.OWN_GENERATION.get(saved),
-                        engine.store().logEnd())
-                : Objects.requireNonNullElse(
-                        (NodeProgress) ((Map<?, ?>) Internals.PROGRESS_OF_PEERS.get(saved)).get(node),
-                        NodeProgress.NONE);
+                ? new NodeProgress(stored.generation(), engine.store().logEnd())
+                : stored.peers().getOrDefault(node, NodeProgress.NONE);
     }
 
     @Override

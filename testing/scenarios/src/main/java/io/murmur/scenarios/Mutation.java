@@ -7,7 +7,6 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.Storage;
-import io.murmur.cluster.Timers;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
@@ -142,11 +141,6 @@ class Mutation {
     /** Returns whether a transaction stores hints. */
     boolean hintsFinalValues() {
         return true;
-    }
-
-    /** Returns the timers of a shard. */
-    Timers mutateTimers(Timers timers) {
-        return timers;
     }
 
     /** Returns the router through which coordinators read and extend tag records. */

@@ -10,7 +10,6 @@ import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
@@ -27,8 +26,6 @@ import io.murmur.quorum.call.CallContext;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -42,32 +39,6 @@ import org.jspecify.annotations.Nullable;
 final class Mutations {
 
     private Mutations() {}
-
-    /** Makes the monotonic time an hour behind when {@code reader} reads it. */
-    static Mutation anHourBehindIn(Internals.Caller reader) {
-        return new Mutation() {
-            @Override
-            Clock mutateClock(Clock cluster, Clock system) {
-                return new Clock() {
-                    @Override
-                    public long monotonicNanos() {
-                        return cluster.monotonicNanos()
-                                - (reader.isAtDepth(1) ? Duration.ofHours(1).toNanos() : 0);
-                    }
-
-                    @Override
-                    public long wallMillis() {
-                        return cluster.wallMillis();
-                    }
-
-                    @Override
-                    public long leadMillis() {
-                        return cluster.leadMillis();
-                    }
-                };
-            }
-        };
-    }
 
     /** Changes the client requests of one type before the coordinator receives them. */
     static <T extends ClientRequest> Mutation onClientRequest(Class<T> type, Function<T, ClientRequest> change) {
@@ -203,18 +174,6 @@ final class Mutations {
         return onClientRequest(
                 ClientRequest.Put.class,
                 put -> put.origin() == null ? put : withLevelAndOrigin(put, put.level(), change.apply(put.origin())));
-    }
-
-    /** Changes the private state of all transactions whenever the node sends a message of one. */
-    static Mutation onTransactions(Consumer<Object> change) {
-        return onNetwork((peer, message) -> {
-            if (message instanceof TransactionMessage) {
-                List<Object> transactions = new ArrayList<>();
-                contextOf(peer.process()).calls().forEach(Internals.TRANSACTION, transactions::add);
-                transactions.forEach(change);
-            }
-            peer.send(message);
-        });
     }
 
     static CellObserver reporting(CellObserver observer, CellChange replacement) {

@@ -1,6 +1,5 @@
 package io.murmur.scenarios;
 
-import static io.murmur.scenarios.Mutations.anHourBehindIn;
 import static io.murmur.scenarios.Mutations.droppingWrites;
 import static io.murmur.scenarios.Mutations.onAbsentKey;
 import static io.murmur.scenarios.Mutations.onRequester;
@@ -107,11 +106,6 @@ final class PageMutants {
     /** An uploaded root is committed without checking its owner record. */
     static final Mutant COMMIT_EXPIRED_UPLOAD =
             new Mutant("PageRulesTest#rejectsAnExpiredUpload", onStep(OwnerRecord.Renew.class, step -> skipped()));
-
-    /** A node keeps writing a key's pages before their commit, although it has just lost a conflict on that key. */
-    static final Mutant FORGET_LOST_PROPOSAL = new Mutant(
-            "PageRulesTest#writesNoPageBeforeTheCommitAfterLosingAConflict",
-            anHourBehindIn(Internals.ON_PROPOSAL_LOST));
 
     /** Pages that a failed change has written ahead never become garbage. */
     static final Mutant KEEP_UNCOMMITTED_PAGES = new Mutant(

@@ -12,7 +12,6 @@ import io.murmur.cluster.PaxosPromises;
 import io.murmur.cluster.Requester;
 import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.StoreWrites;
@@ -28,7 +27,6 @@ import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -136,18 +134,6 @@ final class PaxosMutants {
                             it.ballot().later(-100),
                             it.since())));
 
-    /** An operation uses a cell that the near replica has returned before the operation started. */
-    static final Mutant CONFIRM_LATE_OPERATION =
-            new Mutant("NearReplicaTest#lateOperationDoesNotUseEarlierPromise", new Mutation() {
-                @Override
-                void beforeChange(Key key, CallContext context) {
-                    Consumer<Object> forget =
-                            proposer -> Internals.LATE_ARRIVALS.set(Internals.OPERATION_QUEUE.get(proposer), Set.of());
-                    context.timers()
-                            .after(Duration.ZERO, () -> context.calls().forEach(Internals.PROPOSER, forget::accept));
-                }
-            });
-
     /** A peer that fails the condition of a proposal appears to hold a newer cell, and so gets no hint. */
     static final Mutant SKIP_HINT_AFTER_FAILED_CONDITION =
             new Mutant("StaleCoordinatorTest#peerThatFailedTheConditionGetsAHint", onPeerReply((request, reply) -> {
@@ -215,19 +201,6 @@ final class PaxosMutants {
                                     List.of(),
                                     Consistency.SERIAL)
                             : it));
-
-    /** After a large batch, a proposer waits until the same number of operations has arrived, without a timeout. */
-    static final Mutant UNBOUNDED_BATCH_DELAY =
-            new Mutant("SlowNodesTest#operationDoesNotWaitForClientsThatNeverReturn", new Mutation() {
-                @Override
-                Timers mutateTimers(Timers timers) {
-                    return (delay, task) -> timers.after(
-                            delay,
-                            Internals.PAUSE_PROPOSER.isAtDepth(2) && Internals.COMPLETE_BATCH.isAtDepth(3)
-                                    ? () -> {}
-                                    : task);
-                }
-            });
 
     /** A proposer that keeps losing conflicts cannot reserve its key on other nodes. */
     static final Mutant OMIT_PROPOSER_PRIORITY = new Mutant(

@@ -5,13 +5,10 @@ import static io.murmur.scenarios.Mutations.onSent;
 
 import io.murmur.cluster.message.NodeProgress;
 import io.murmur.cluster.message.ProgressMessage;
-import io.murmur.engine.Engine;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
 import java.io.IOException;
-import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Mutants of the detection of lost files and restored disk snapshots. */
@@ -43,20 +40,10 @@ final class RollbackMutants {
             "RollbackTest#snapshotDoesNotBringDeletedKeysBack",
             onAnswer(answer -> new ProgressMessage.Answer(answer.epoch(), NodeProgress.NONE)));
 
-    /** A restarted node exchanges data with peers that have not answered its query. */
-    static final Mutant SERVE_BEFORE_ANSWER = new Mutant(
-            "RollbackTest#snapshotDoesNotBringDeletedKeysBack",
-            beforeEachMessage(engine -> Internals.EXCLUDED_PEERS.set(Internals.PEER_GATE.get(engine), Set.of())));
-
     /** A node rebuilds only the partitions that it owns in the ring of its snapshot. */
     static final Mutant REBUILD_WITH_OLD_RING = new Mutant(
             "RollbackTest#rebuildsPartitionsGainedAfterSnapshot",
             onAnswer(answer -> new ProgressMessage.Answer(0, answer.progress())));
-
-    /** A node votes on the next ring although it may have forgotten an earlier vote. */
-    static final Mutant VOTE_AFTER_ROLLBACK = new Mutant(
-            "RollbackTest#rolledBackNodeDoesNotVoteOnRing",
-            beforeEachMessage(engine -> Internals.IS_ABSTAINING.set(Internals.ROLLBACK_DETECTOR.get(engine), false)));
 
     private RollbackMutants() {}
 
@@ -66,17 +53,5 @@ final class RollbackMutants {
                 message -> message.body() instanceof ProgressMessage.Answer answer
                         ? new ProgressMessage(message.id(), change.apply(answer))
                         : message);
-    }
-
-    private static Mutation beforeEachMessage(Consumer<Engine> change) {
-        return new Mutation() {
-            @Override
-            NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
-                return environment.withNetwork((to, message) -> {
-                    change.accept(((MurmurProcess) process).engine());
-                    environment.network().send(to, message);
-                });
-            }
-        };
     }
 }

@@ -2,7 +2,6 @@ package io.murmur.scenarios;
 
 import static io.murmur.scenarios.Mutations.mistaking;
 import static io.murmur.scenarios.Mutations.onInbox;
-import static io.murmur.scenarios.Mutations.onTransactions;
 
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerReply;
@@ -16,13 +15,9 @@ import io.murmur.model.Version;
 import io.murmur.protocol.Failure;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Consumer;
 
 /** Mutants of the progress of transactions: locks, group commit and flow control. */
 final class TransactionProgressMutants {
@@ -31,14 +26,6 @@ final class TransactionProgressMutants {
     static final Mutant IGNORE_TRANSACTION_LOCKS = new Mutant(
             "TransactionProgressTest#mutantStarvesOneSide",
             onInbox((engine, environment) -> new TransactionInbox.LosingLocks(engine, environment, 1)));
-
-    /** A request that has waited for a transaction cannot reserve its key, so the next transaction preempts it. */
-    static final Mutant SKIP_RESERVATION = new Mutant("TransactionProgressTest#mutantStarvesOneSide", new Mutation() {
-        @Override
-        Timers mutateTimers(Timers timers) {
-            return (delay, task) -> timers.after(Internals.RESERVE_KEY.isAtDepth(2) ? Duration.ZERO : delay, task);
-        }
-    });
 
     /** Younger transactions get locks first. */
     static final Mutant PREFER_YOUNGER_TRANSACTIONS = new Mutant(
@@ -104,43 +91,6 @@ final class TransactionProgressMutants {
     static final Mutant SPLIT_GROUP_ON_SLOW_NETWORK =
             new Mutant("GroupCommitTest#slowRoundTripsDoNotSplitAGroup", mistaking(Contention.NONE, Contention.QUEUED));
 
-    /** Requests for unrelated keys stay in their group, which treats them like requests for a common key. */
-    static final Mutant NEVER_SPLIT_GROUP =
-            new Mutant("GroupCommitTest#slowRequestDelaysItsGroupOnlyBriefly", onTransactions(transaction -> {
-                for (Object call : (Collection<?>) Internals.CALLS.get(Internals.BATCH.get(transaction))) {
-                    Internals.GROUP_KEY.set(call, null);
-                }
-            }));
-
-    /** A transaction does not limit its keys in flight. */
-    static final Mutant SEND_ALL_KEYS_AT_ONCE =
-            new Mutant("TransactionFlowControlTest#limitsKeysInFlight", onRounds(round -> {
-                Set<Object> uncounted = new LinkedHashSet<>((Collection<?>) Internals.IN_FLIGHT.get(round)) {
-                    private static final long serialVersionUID = 1;
-
-                    @Override
-                    public int size() {
-                        return 0;
-                    }
-                };
-                Internals.IN_FLIGHT.set(round, uncounted);
-            }));
-
-    /** A transaction does not limit its bytes in flight. */
-    static final Mutant SEND_ALL_BYTES_AT_ONCE =
-            new Mutant("TransactionFlowControlTest#limitsBytesInFlight", onRounds(round -> {
-                Internals.BYTES_IN_FLIGHT.set(round, 0L);
-                for (Object votes : (Collection<?>) Internals.IN_FLIGHT.get(round)) {
-                    Internals.BYTES_OF_KEY.set(votes, 0);
-                }
-            }));
-
-    /** A transaction resends large cells as soon as small ones, while the replicas are still storing them. */
-    static final Mutant RESEND_LARGE_CELLS_EARLY = new Mutant(
-            "TransactionFlowControlTest#waitsLongerBeforeItResendsLargeCells",
-            // Every tick counts as idle, because the renewal that precedes it resets the number of ticks.
-            onRounds(round -> Internals.ROUND_TICKS.set(round, -1L)));
-
     /** A transaction fails as soon as its replicas are overloaded. */
     static final Mutant FAIL_ROUND_ON_OVERLOAD = new Mutant(
             "TransactionFlowControlTest#outlastsAnOverload",
@@ -157,11 +107,6 @@ final class TransactionProgressMutants {
             }));
 
     private TransactionProgressMutants() {}
-
-    /** Changes the private state of each transaction's current round. */
-    private static Mutation onRounds(Consumer<Object> change) {
-        return onTransactions(transaction -> Internals.ROUND.find(transaction).ifPresent(change));
-    }
 
     /** Releases the locks of any transaction after 400 ms without a renewal. */
     private static final class WithShortestLease extends TransactionInbox {

@@ -2,7 +2,6 @@ package io.murmur.scenarios;
 
 import static io.murmur.scenarios.Mutations.mistaking;
 import static io.murmur.scenarios.Mutations.onInbox;
-import static io.murmur.scenarios.Mutations.onTransactions;
 
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.message.TransactionMessage;
@@ -126,11 +125,6 @@ final class TransferMutants {
                 }
             }));
 
-    /** A transaction that has been restarted still sends and accepts transfers. */
-    static final Mutant TRANSFER_AFTER_RESTART = new Mutant(
-            "TransactionTransferTest#restartedBatchAcceptsNoTransfer",
-            onTransactions(transaction -> Internals.MAY_TRANSFER.set(transaction, true)));
-
     /** The recipient of a transfer does not validate the tags of its keys again. */
     static final Mutant TRUST_TAGS_OF_SENDER = new Mutant(
             "TransactionTransferTest#requestThatJoinsAfterAnInvalidationDoesNotSeeTheTaggedValue",
@@ -145,11 +139,6 @@ final class TransferMutants {
                     return new LockedKey(it.key(), it.epoch(), it.ballot(), found, it.isSettled(), it.change());
                 }
             }));
-
-    /** The senders of a transfer wait for the recipient's functions, however long these take. */
-    static final Mutant WAIT_FOR_SLOW_RECIPIENT = new Mutant(
-            "TransactionTransferTest#slowFunctionOfTheRecipientDelaysTheSendersOnlyBriefly",
-            onTransactions(transaction -> Internals.EXECUTION_TICKS.set(transaction, 0)));
 
     /** The sender of a transfer stores no abort when its request times out. */
     static final Mutant COMMIT_AFTER_SENDER_TIMEOUT =

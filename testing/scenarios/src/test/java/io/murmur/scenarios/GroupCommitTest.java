@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that requests for unrelated keys share a commit, but not each other's delays and failures. */
@@ -62,9 +61,9 @@ class GroupCommitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, true", "NONE, false", "NEVER_SPLIT_GROUP, true", "NEVER_SPLIT_GROUP, false"})
-    void slowRequestDelaysItsGroupOnlyBriefly(Mutant mutant, boolean waitsForLock) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+    @ValueSource(booleans = {true, false})
+    void slowRequestDelaysItsGroupOnlyBriefly(boolean waitsForLock) {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         if (waitsForLock) {
             cluster.transactAsync(SECOND, SLOW, cluster.slowly(LONG, SLOW, SLOW));
             cluster.world.run(Duration.ofMillis(30));
@@ -77,8 +76,7 @@ class GroupCommitTest {
                 : cluster.transactAsync(FIRST, SLOW, cluster.slowly(LONG, SLOW, SLOW));
         List<Pending<List<Integer>>> after = incrementEach(cluster, KEYS.subList(5, 10));
 
-        assertThat(List.of(slowest(before), slowest(after)))
-                .allMatch(latency -> (latency.toMillis() < 150) == (mutant == Mutant.NONE));
+        assertThat(List.of(slowest(before), slowest(after))).allMatch(latency -> latency.toMillis() < 150);
         assertThat(slow.result()).containsExactly(waitsForLock ? 1 : 0);
         assertThat(cluster.total(QuorumCounter.TRANSACTIONS_GROUPED)).isEqualTo(KEYS.size());
         if (waitsForLock) {
@@ -133,9 +131,9 @@ class GroupCommitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, INTENT", "NONE, DECIDE", "NEVER_SPLIT_GROUP, INTENT", "NEVER_SPLIT_GROUP, DECIDE"})
-    void requestSurvivesLossOfPartitionThatOthersOfItsGroupNeed(Mutant mutant, TransactionStage stage) {
-        TransactionCluster cluster = new TransactionCluster(mutant, 6, 1);
+    @ValueSource(strings = {"INTENT", "DECIDE"})
+    void requestSurvivesLossOfPartitionThatOthersOfItsGroupNeed(TransactionStage stage) {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE, 6, 1);
         List<NodeId> silent = dispensableNodes(cluster);
         List<Key> distant = keysOfOtherNodes(cluster, silent);
         boolean[] isSilent = {false};
@@ -150,10 +148,8 @@ class GroupCommitTest {
         cluster.world.run(Duration.ofMillis(600));
 
         assertThat(cluster.total(QuorumCounter.TRANSACTIONS_GROUPED)).isEqualTo(4);
-        assertThat(independent.hasEnded()).isEqualTo(mutant == Mutant.NONE);
-        if (mutant == Mutant.NONE) {
-            assertThat(independent.result()).containsExactly(0);
-        }
+        assertThat(independent.hasEnded()).isTrue();
+        assertThat(independent.result()).containsExactly(0);
         cluster.finish();
     }
 

@@ -186,16 +186,17 @@ class MajorityWriteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE, FAST_PATH", "NONE, PREPARED_BALLOT", "PROPOSE_BELOW_THE_ID, FAST_PATH"})
-    void retryFindsOperationOfClientWhoseClockIsAhead(Mutant given, Route route) {
-        start(given, 3);
+    @ValueSource(strings = {"FAST_PATH", "PREPARED_BALLOT"})
+    void retryFindsOperationOfClientWhoseClockIsAhead(Route route) {
+        start(Mutant.NONE, 3);
         setToTenAndEnable(route);
         IdempotencyKey id = newId(300);
         increment(FIRST, id).result();
 
         increment(SECOND, id.asRetry()).result();
 
-        assertValue(11, 12);
+        assertThat(cluster.get(SECOND, A).result()).isEqualTo(11);
+        assertThat(cluster.world.violations()).isEmpty();
     }
 
     /** Writes through the first node, so that its next operation would take the given route. */

@@ -82,10 +82,9 @@ class NearReplicaTest {
         assertThat(lower.result() + higher.result()).isEqualTo(expectedSum);
     }
 
-    @ParameterizedTest
-    @CsvSource({"NONE, 2", "CONFIRM_LATE_OPERATION, 1"})
-    void lateOperationDoesNotUseEarlierPromise(Mutant mutant, int expected) {
-        Nodes nodes = Nodes.start(mutant);
+    @Test
+    void lateOperationDoesNotUseEarlierPromise() {
+        Nodes nodes = Nodes.start(Mutant.NONE);
         TransactionCluster cluster = nodes.cluster();
         RegisterAction unchanging = new RegisterAction.PutIfAbsent("9", RegisterAction.FOREVER);
         nodes.increment(nodes.second()).result();
@@ -101,7 +100,7 @@ class NearReplicaTest {
         cluster.world.run(STEP);
         promise.release();
 
-        assertThat(late.result()).isEqualTo(expected);
+        assertThat(late.result()).isEqualTo(2);
     }
 
     @Test

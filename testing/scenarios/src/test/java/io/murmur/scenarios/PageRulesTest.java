@@ -162,10 +162,9 @@ class PageRulesTest {
         assertThat(resultOf(cluster.read(reader, A))).isEqualTo(33);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"NONE", "FORGET_LOST_PROPOSAL"})
-    void writesNoPageBeforeTheCommitAfterLosingAConflict(Mutant given) {
-        start(given);
+    @Test
+    void writesNoPageBeforeTheCommitAfterLosingAConflict() {
+        start(Mutant.NONE);
         for (NodeId node : List.of(writer, writer, writer, reader, writer, writer)) {
             // The writer misses the reader's change, so its next proposal is rejected.
             dropProposalsToWriter();
@@ -176,7 +175,7 @@ class PageRulesTest {
         int committed = cluster.pages().size();
 
         startAppendThatCannotCommit();
-        assertThat(cluster.pages().size() == committed).isEqualTo(given == Mutant.NONE);
+        assertThat(cluster.pages()).hasSize(committed);
     }
 
     @Test

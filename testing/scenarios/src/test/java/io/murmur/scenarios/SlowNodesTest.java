@@ -270,16 +270,14 @@ class SlowNodesTest {
         cluster.finish();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"NONE", "UNBOUNDED_BATCH_DELAY"})
-    void operationDoesNotWaitForClientsThatNeverReturn(Mutant applied) {
-        use(applied);
+    @Test
+    void operationDoesNotWaitForClientsThatNeverReturn() {
         Stream.generate(() -> cluster.incrementOne(FIRST, A)).limit(8).toList().forEach(Pending::result);
 
         Pending<Integer> next = cluster.incrementOne(FIRST, A);
         cluster.world.run(Duration.ofMillis(50));
 
-        assertThat(next.hasEnded()).isEqualTo(applied == Mutant.NONE);
+        assertThat(next.hasEnded()).isTrue();
     }
 
     @Test

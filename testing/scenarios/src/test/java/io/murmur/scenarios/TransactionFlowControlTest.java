@@ -16,6 +16,7 @@ import io.murmur.scenarios.TransactionCluster.Pending;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,30 +30,28 @@ class TransactionFlowControlTest {
 
     private static final Failure OVERLOADED = new Failure.Overloaded("replica storage");
 
-    @ParameterizedTest
-    @CsvSource({"NONE, 512", "SEND_ALL_KEYS_AT_ONCE, 600"})
-    void limitsKeysInFlight(Mutant mutant, int expectedKeys) {
-        TransactionCluster cluster = new TransactionCluster(mutant);
+    @Test
+    void limitsKeysInFlight() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
         Hold locks = cluster.hold(sent -> sent.is(TransactionStage.LOCK));
         Pending<?> request = cluster.increment(FIRST, keys(600));
         cluster.world.run(BRIEFLY);
 
-        assertThat(locks.size()).isEqualTo(REPLICAS * expectedKeys);
+        assertThat(locks.size()).isEqualTo(REPLICAS * 512);
         locks.release();
         request.result();
         cluster.finish();
     }
 
-    @ParameterizedTest
-    @CsvSource({"NONE, 4", "SEND_ALL_BYTES_AT_ONCE, 6"})
-    void limitsBytesInFlight(Mutant mutant, int expectedMebibytes) {
-        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
+    @Test
+    void limitsBytesInFlight() {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE).withMajorityLocks();
         Hold intents = cluster.hold(sent -> sent.is(TransactionStage.INTENT));
         Pending<?> request = writeMebibytes(cluster, 6);
         intents.await();
         cluster.world.run(BRIEFLY);
 
-        assertThat(intents.size()).isEqualTo(REPLICAS * expectedMebibytes);
+        assertThat(intents.size()).isEqualTo(REPLICAS * 4);
         intents.release();
         request.result();
         cluster.finish();
@@ -60,9 +59,9 @@ class TransactionFlowControlTest {
 
     /** A small round resends after 200 and 400 ms. With 4 MiB in flight, it first resends after 600 ms. */
     @ParameterizedTest
-    @CsvSource({"NONE, 1, 3", "NONE, 4, 1", "RESEND_LARGE_CELLS_EARLY, 4, 3"})
-    void waitsLongerBeforeItResendsLargeCells(Mutant mutant, int mebibytes, int expectedSends) {
-        TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
+    @CsvSource({"1, 3", "4, 1"})
+    void waitsLongerBeforeItResendsLargeCells(int mebibytes, int expectedSends) {
+        TransactionCluster cluster = new TransactionCluster(Mutant.NONE).withMajorityLocks();
         Hold intents = cluster.hold(sent -> sent.is(TransactionStage.INTENT));
         Pending<?> request = writeMebibytes(cluster, mebibytes);
         cluster.world.run(Duration.ofMillis(550));

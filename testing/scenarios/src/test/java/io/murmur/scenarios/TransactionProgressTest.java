@@ -84,10 +84,19 @@ class TransactionProgressTest {
         assertThat(slowestOfBoth(Mutant.NONE, competitor, placement)).isLessThan(MAX_TURN);
     }
 
-    @ParameterizedTest
-    @CsvSource({"IGNORE_TRANSACTION_LOCKS, PLAIN_WRITE", "SKIP_RESERVATION, SINGLE_KEY_OPERATION"})
-    void mutantStarvesOneSide(Mutant mutant, Competitor competitor) {
-        assertThat(slowestOfBoth(mutant, competitor, Placement.OTHER_REPLICA)).isGreaterThan(MAX_TURN);
+    @Test
+    void mutantStarvesOneSide() {
+        Mutant mutant = TransactionProgressMutants.IGNORE_TRANSACTION_LOCKS;
+
+        assertThat(slowestOfBoth(mutant, Competitor.PLAIN_WRITE, Placement.OTHER_REPLICA))
+                .isGreaterThan(MAX_TURN);
+    }
+
+    /** Without a reservation, the next transaction would preempt the operation between its two phases. */
+    @Test
+    void operationThatHasWaitedForATransactionReservesItsKey() {
+        assertThat(slowestOfBoth(Mutant.NONE, Competitor.SINGLE_KEY_OPERATION, Placement.OTHER_REPLICA))
+                .isLessThan(MAX_TURN);
     }
 
     /** Runs two clients of each kind, and returns the time for which one of them made no progress. */

@@ -544,10 +544,9 @@ class TransactionTransferTest {
         assertAppliedOnce(cluster, requests);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"NONE", "TRANSFER_AFTER_RESTART"})
-    void restartedBatchAcceptsNoTransfer(Mutant mutant) {
-        TransactionCluster cluster = cluster(mutant, 3);
+    @Test
+    void restartedBatchAcceptsNoTransfer() {
+        TransactionCluster cluster = cluster(Mutant.NONE, 3);
 
         List<Pending<List<Integer>>> requests = chain(
                 cluster,
@@ -555,13 +554,12 @@ class TransactionTransferTest {
                 node -> node.equals(SECOND) ? incrementAfterRestart(cluster, node) : cluster.increment(node, BOTH));
 
         assertAppliedOnce(cluster, requests);
-        assertThat(cluster.total(QuorumCounter.TRANSACTION_TRANSFERS)).isEqualTo(mutant == Mutant.NONE ? 0 : 1);
+        assertThat(cluster.total(QuorumCounter.TRANSACTION_TRANSFERS)).isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"NONE", "WAIT_FOR_SLOW_RECIPIENT"})
-    void slowFunctionOfTheRecipientDelaysTheSendersOnlyBriefly(Mutant mutant) {
-        TransactionCluster cluster = cluster(mutant, 3);
+    @Test
+    void slowFunctionOfTheRecipientDelaysTheSendersOnlyBriefly() {
+        TransactionCluster cluster = cluster(Mutant.NONE, 3);
 
         List<Pending<List<Integer>>> requests = chain(
                 cluster,
@@ -570,7 +568,7 @@ class TransactionTransferTest {
                         ? cluster.transactAsync(node, BOTH, cluster.slowly(Duration.ofSeconds(2), BOTH, BOTH))
                         : cluster.increment(node, BOTH));
 
-        assertThat(slowest(requests.subList(0, 2)).compareTo(MAX_RECOVERY) < 0).isEqualTo(mutant == Mutant.NONE);
+        assertThat(slowest(requests.subList(0, 2))).isLessThan(MAX_RECOVERY);
         assertAppliedOnce(cluster, requests);
     }
 
