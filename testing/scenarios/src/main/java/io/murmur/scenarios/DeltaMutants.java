@@ -1,11 +1,10 @@
 package io.murmur.scenarios;
 
-import static io.murmur.scenarios.Mutations.onNetwork;
+import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onPeerReply;
 
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.TransactionMessage;
 
 /** Mutants of the proposals that replicas receive as deltas (decision 0082). */
 final class DeltaMutants {
@@ -18,21 +17,14 @@ final class DeltaMutants {
                     : reply));
 
     /** A replica that lacks the parent of a committed cell has to wait for a hint. */
-    static final Mutant SKIP_REPAIR_AFTER_MISSED_DELTA =
-            new Mutant("DeltaTest#lateReplicaReceivesTheWholeCell", onNetwork((peer, message) -> {
-                if (!(message instanceof PeerRequest.Write)) {
-                    peer.send(message);
-                }
-            }));
+    static final Mutant SKIP_REPAIR_AFTER_MISSED_DELTA = new Mutant(
+            "DeltaTest#lateReplicaReceivesTheWholeCell",
+            dropping((peer, message) -> message instanceof PeerRequest.Write));
 
     /** A transaction does not learn that a replica lacks the parent of a delta. */
-    static final Mutant IGNORE_MISSED_DELTA_IN_TRANSACTION =
-            new Mutant("DeltaTest#replicaWithoutTheIntentReceivesTheFinalValue", onNetwork((peer, message) -> {
-                if (!(message instanceof TransactionMessage.Replies it
-                        && it.replies().stream().anyMatch(PeerReply.ParentMissing.class::isInstance))) {
-                    peer.send(message);
-                }
-            }));
+    static final Mutant IGNORE_MISSED_DELTA_IN_TRANSACTION = new Mutant(
+            "DeltaTest#replicaWithoutTheIntentReceivesTheFinalValue",
+            dropping((peer, message) -> peer.isOfTransaction() && message instanceof PeerReply.ParentMissing));
 
     private DeltaMutants() {}
 }

@@ -24,7 +24,6 @@ import io.murmur.cluster.message.NodeProgress;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.TrackingMessage;
 import io.murmur.cluster.message.TransactionMessage;
@@ -70,6 +69,7 @@ import io.murmur.quorum.read.KeysOutcome;
 import io.murmur.quorum.replica.Replica;
 import io.murmur.quorum.transaction.TransactionRouter;
 import io.murmur.simulation.ChangeScenario;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.InstalledBuilds;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Operation;
@@ -88,6 +88,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -340,15 +341,25 @@ final class MurmurProcess implements SimulatedProcess {
     }
 
     private void send(NodeEnvironment given, NodeId to, Message message) {
-        PeerRequest request =
-                message instanceof PeerReply reply ? pendingRequests.remove(new RequestId(to, reply.id())) : null;
-        if (request != null && message instanceof PeerReply reply) {
-            Storage storage = engine.store().shard(engine.shardOf(request.key()).index());
-            mutation.mutatePeerReply(
-                    request, reply, storage, altered -> given.network().send(to, altered));
-        } else {
-            given.network().send(to, message);
+        Consumer<Message> send = it -> given.network().send(to, it);
+        Envelopes.map(message, part -> part instanceof PeerReply reply ? mutateReply(to, reply, send) : part)
+                .forEach(send);
+    }
+
+    /** Applies the mutant to a reply. Returns null if the mutant delays the reply, which then goes to {@code sendLater}. */
+    private @Nullable PeerReply mutateReply(NodeId to, PeerReply reply, Consumer<Message> sendLater) {
+        PeerRequest request = pendingRequests.remove(new RequestId(to, reply.id()));
+        if (request == null) {
+            return reply;
         }
+        Storage storage = engine.store().shard(engine.shardOf(request.key()).index());
+        CompletableFuture<PeerReply> altered = new CompletableFuture<>();
+        mutation.mutatePeerReply(request, reply, storage, altered::complete);
+        if (altered.isDone()) {
+            return altered.join();
+        }
+        altered.thenAccept(sendLater);
+        return null;
     }
 
     /** Runs the mutant's startup hook when the node gets its first ring. */
@@ -910,28 +921,14 @@ final class MurmurProcess implements SimulatedProcess {
             return;
         }
         requireNoDamage(engine.store());
+        boolean isOfTransaction = Envelopes.isOfTransaction(message);
+        Envelopes.map(message, part -> part instanceof PeerRequest it ? intercept(from, it, isOfTransaction) : part)
+                .forEach(it -> dispatch(from, it));
+    }
+
+    private void dispatch(NodeId from, Message message) {
         switch (message) {
-            case PeerRequest request -> {
-                Ring ring = engine.ring();
-                if (ring != null
-                        && profile == SimulationProfile.YOUNG_MARKS
-                        && request instanceof PeerRequest.Accept accept) {
-                    SuddenEvictions.evictDuringAccept(accept, ring, environment, () -> serve(from, accept));
-                } else if (ring != null) {
-                    serve(from, request);
-                }
-            }
-            case StoreWrites batch when engine.ring() != null -> serve(from, batch);
-            case TransactionMessage.Requests all
-            when engine.ring() != null ->
-                transactionInbox.receive(
-                        from,
-                        TransactionInbox.withRequests(
-                                all,
-                                all.requests().stream()
-                                        .map(request -> mutation.mutatePeerRequest(request, new Rings()))
-                                        .toList()));
-            case TransactionMessage other -> transactionInbox.receive(from, other);
+            case TransactionMessage it -> transactionInbox.receive(from, it);
             case SyncRequest request -> {
                 SyncRequest served =
                         engine.ring() == null ? null : mutation.mutateSyncRequest(request, from, environment);
@@ -980,26 +977,32 @@ final class MurmurProcess implements SimulatedProcess {
                         : message);
     }
 
-    private void serve(NodeId from, PeerRequest request) {
-        if (!mutation.intercepts(request, engine.store().shard(0))) {
-            engine.receive(from, admit(from, request));
+    /** Returns a peer's request as the engine receives it, or null if the engine must not receive it now. */
+    private @Nullable PeerRequest intercept(NodeId from, PeerRequest request, boolean isOfTransaction) {
+        Ring ring = engine.ring();
+        if (ring == null) {
+            return request;
         }
+        if (isOfTransaction) {
+            return mutation.mutatePeerRequest(request, new Rings());
+        }
+        if (profile == SimulationProfile.YOUNG_MARKS && request instanceof PeerRequest.Accept accept) {
+            SuddenEvictions.evictDuringAccept(accept, ring, environment, () -> {
+                PeerRequest admitted = admit(from, accept);
+                if (admitted != null) {
+                    engine.receive(from, admitted);
+                }
+            });
+            return null;
+        }
+        return admit(from, request);
     }
 
-    private void serve(NodeId from, StoreWrites batch) {
-        List<PeerRequest.Store> writes = new ArrayList<>();
-        for (PeerRequest.Store write : batch.writes()) {
-            if (profile == SimulationProfile.YOUNG_MARKS && write instanceof PeerRequest.Accept) {
-                receive(from, write);
-            } else if (!mutation.intercepts(write, engine.store().shard(0))) {
-                writes.add((PeerRequest.Store) admit(from, write));
-            }
+    /** Applies the mutant to a request, and records it as pending. Returns null if the mutant has handled it. */
+    private @Nullable PeerRequest admit(NodeId from, PeerRequest request) {
+        if (mutation.intercepts(request, engine.store().shard(0))) {
+            return null;
         }
-        engine.receive(from, new StoreWrites(batch.id(), batch.epoch(), batch.deadlineNanos(), writes));
-    }
-
-    /** Records a request as pending, and applies the mutant to it. */
-    private PeerRequest admit(NodeId from, PeerRequest request) {
         pendingRequests.put(new RequestId(from, request.id()), request);
         if (mutation.endsBackupPause(request)) {
             engine.shardOf(request.key()).quorum().decisionPause().end();

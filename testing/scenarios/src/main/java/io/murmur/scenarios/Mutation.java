@@ -35,6 +35,7 @@ import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.call.RequestRouter;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
 import io.murmur.storage.ReplicaStore;
@@ -233,10 +234,14 @@ class Mutation {
 
     /** Returns the environment that the process runs in. */
     NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) throws IOException {
-        return environment.withNetwork((to, message) -> environment.network().send(to, mutateSentMessage(message)));
+        return environment.withNetwork((to, message) -> Envelopes.map(message, this::mutateSentMessage)
+                .forEach(it -> environment.network().send(to, it)));
     }
 
-    /** Returns the message that the node sends. Not called if {@link #mutateEnvironment} is overridden. */
+    /**
+     * Returns the message, or the {@linkplain Envelopes part} of one, that the node sends. Not called if
+     * {@link #mutateEnvironment} is overridden.
+     */
     Message mutateSentMessage(Message message) {
         return message;
     }

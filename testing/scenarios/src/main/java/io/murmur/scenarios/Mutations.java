@@ -13,7 +13,6 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
-import io.murmur.model.Clock;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
@@ -23,9 +22,9 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.SimulatedProcess;
-import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -122,13 +121,26 @@ final class Mutations {
         };
     }
 
-    /** Intercepts the messages that the node sends. A message is lost unless {@code interceptor} sends it. */
-    static Mutation onNetwork(BiConsumer<Outbound, Message> interceptor) {
+    /** Calls {@code listener} with each {@linkplain Envelopes part} of a message that the node has sent. */
+    static Mutation afterSending(BiConsumer<Outbound, Message> listener) {
+        return onNetwork(peer -> {
+            peer.send(peer.message());
+            Envelopes.parts(peer.message()).forEach(part -> listener.accept(peer, part));
+        });
+    }
+
+    /** Drops the matching {@linkplain Envelopes parts} of the messages that the node sends. */
+    static Mutation dropping(BiPredicate<Outbound, Message> isDropped) {
+        return onNetwork(peer -> Envelopes.filter(peer.message(), part -> !isDropped.test(peer, part))
+                .forEach(peer::send));
+    }
+
+    private static Mutation onNetwork(Consumer<Outbound> sender) {
         return new Mutation() {
             @Override
             NodeEnvironment mutateEnvironment(NodeEnvironment environment, SimulatedProcess process) {
                 return environment.withNetwork(
-                        (to, message) -> interceptor.accept(new Outbound(environment, process, to), message));
+                        (to, message) -> sender.accept(new Outbound(environment, process, to, message)));
             }
         };
     }
@@ -267,15 +279,19 @@ final class Mutations {
         void changed(Key key, @Nullable Cell previous, Cell now);
     }
 
-    /** The connection on which a node is about to send a message. */
-    record Outbound(NodeEnvironment environment, SimulatedProcess process, NodeId to) {
-        void send(Message message) {
-            environment.network().send(to, message);
+    /** A message that a node sends, and its connection. */
+    record Outbound(NodeEnvironment environment, SimulatedProcess process, NodeId to, Message message) {
+        private void send(Message sent) {
+            environment.network().send(to, sent);
+        }
+
+        boolean isOfTransaction() {
+            return Envelopes.isOfTransaction(message);
         }
 
         /** Delivers a reply that the peer has not sent. */
         void forgeReply(Message reply) {
-            environment.shard().execute(() -> process.receive(to, reply));
+            environment.shard().execute(() -> process.receive(to, Envelopes.replyTo(message, reply)));
         }
     }
 }

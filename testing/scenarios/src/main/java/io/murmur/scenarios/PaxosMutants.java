@@ -1,8 +1,8 @@
 package io.murmur.scenarios;
 
+import static io.murmur.scenarios.Mutations.afterSending;
 import static io.murmur.scenarios.Mutations.onAccept;
 import static io.murmur.scenarios.Mutations.onClientRequest;
-import static io.murmur.scenarios.Mutations.onNetwork;
 import static io.murmur.scenarios.Mutations.onPeerReply;
 import static io.murmur.scenarios.Mutations.onRequester;
 import static io.murmur.scenarios.Mutations.onSent;
@@ -14,7 +14,6 @@ import io.murmur.cluster.Storage;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
@@ -23,7 +22,6 @@ import io.murmur.model.NodeId;
 import io.murmur.model.Version;
 import io.murmur.protocol.AtomicOperation;
 import io.murmur.protocol.ClientRequest;
-import io.murmur.protocol.Message;
 import io.murmur.quorum.call.CallContext;
 import io.murmur.quorum.plan.ReplicaPlan;
 import io.murmur.quorum.plan.ReplicaPlans;
@@ -99,17 +97,16 @@ final class PaxosMutants {
             new Mutant("StaleCoordinatorTest#mutantAcquiresTakenLock", onAccept(PeerRequest.Accept::unconditional));
 
     /** A proposer stores its conditional proposal without waiting for a peer to accept it. */
-    static final Mutant STORE_UNCONFIRMED_PROPOSAL = new Mutant(
-            "StaleCoordinatorTest#idleCoordinatorDoesNotAcquireTakenLock",
-            storingUnconfirmed(PeerRequest.Accept.class));
-
-    /** A write batch stores its conditional proposals locally without waiting for a peer to accept them. */
-    static final Mutant STORE_UNCONFIRMED_BATCH =
-            new Mutant("StaleCoordinatorTest#mutantAcquiresTakenLock", storingUnconfirmed(StoreWrites.class));
+    static final Mutant STORE_UNCONFIRMED_PROPOSAL =
+            new Mutant("StaleCoordinatorTest#idleCoordinatorDoesNotAcquireTakenLock", afterSending((peer, message) -> {
+                if (message instanceof PeerRequest.Accept accept && accept.basis() != null) {
+                    peer.environment().network().send(peer.environment().id(), accept.unconditional());
+                }
+            }));
 
     /** The replica in a proposer's zone stores a conditional proposal without waiting for a peer to accept it. */
     static final Mutant STORE_ON_NEAR_REPLICA_FIRST =
-            new Mutant("NearReplicaTest#staleNearReplicaLosesNoIncrement", onNetwork((peer, message) -> {
+            new Mutant("NearReplicaTest#staleNearReplicaLosesNoIncrement", afterSending((peer, message) -> {
                 if (message instanceof PeerRequest.Accept accept && accept.basis() != null) {
                     ReplicaPlans plans = Mutations.contextOf(peer.process()).plans();
                     ReplicaPlan plan = plans.plan(accept.key(), 3);
@@ -118,7 +115,6 @@ final class PaxosMutants {
                         peer.environment().network().send(plan.node(near), accept.unconditional());
                     }
                 }
-                peer.send(message);
             }));
 
     /** A proposer reads the cell of the replica in its zone, but does not obtain the promise of its ballot. */
@@ -249,16 +245,4 @@ final class PaxosMutants {
             });
 
     private PaxosMutants() {}
-
-    /** Makes a node also store the conditional proposals that it sends in one type of message. */
-    private static Mutation storingUnconfirmed(Class<? extends Message> type) {
-        return onNetwork((peer, message) -> {
-            for (Message part : WriteBatches.parts(message)) {
-                if (type.isInstance(message) && part instanceof PeerRequest.Accept accept && accept.basis() != null) {
-                    peer.environment().network().send(peer.environment().id(), accept.unconditional());
-                }
-            }
-            peer.send(message);
-        });
-    }
 }

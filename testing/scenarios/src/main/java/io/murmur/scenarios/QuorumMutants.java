@@ -1,19 +1,15 @@
 package io.murmur.scenarios;
 
+import static io.murmur.scenarios.Mutations.afterSending;
+import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onClientRequest;
-import static io.murmur.scenarios.Mutations.onNetwork;
-import static io.murmur.scenarios.Mutations.onPeerReply;
 import static io.murmur.scenarios.Mutations.onPutOrigin;
 import static io.murmur.scenarios.Mutations.onSent;
 import static io.murmur.scenarios.Mutations.onStorage;
 
 import io.murmur.cluster.Storage.ReadOutcome;
-import io.murmur.cluster.message.DigestsCompared;
-import io.murmur.cluster.message.PeerCalls;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
-import io.murmur.cluster.message.WritesStored;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
@@ -21,7 +17,9 @@ import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.IdempotencyKey;
+import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import java.util.List;
 import java.util.function.Consumer;
@@ -64,37 +62,32 @@ final class QuorumMutants {
     });
 
     /** Read repair treats stale replicas as repaired without writing to them. */
-    static final Mutant SKIP_READ_REPAIR = new Mutant(Scenario.CLUSTER, onNetwork((peer, message) -> {
+    static final Mutant SKIP_READ_REPAIR = new Mutant(Scenario.CLUSTER, dropping((peer, message) -> {
         if (message instanceof PeerRequest.Write write && write.origin() == null) {
             peer.forgeReply(new PeerReply.WriteReply(write.id(), write.epoch(), null));
-        } else {
-            peer.send(message);
+            return true;
         }
+        return false;
     }));
 
     /** A replica reports that all digests of a batched read match. */
-    static final Mutant IGNORE_DIGEST_MISMATCH = new Mutant(
-            Scenario.CLUSTER,
-            onSent(
-                    DigestsCompared.class,
-                    compared -> new DigestsCompared(
-                            compared.id(), compared.epoch(), compared.matching() | compared.others(), 0, null)));
+    static final Mutant IGNORE_DIGEST_MISMATCH =
+            new Mutant(Scenario.CLUSTER, onSent(Message.class, Envelopes::withMatchingDigests));
 
-    /** A write batch counts as acknowledged as soon as it is sent. */
-    static final Mutant ACKNOWLEDGE_BATCH_ON_SEND = new Mutant(Scenario.CLUSTER, onNetwork((peer, message) -> {
-        peer.send(message);
-        if (message instanceof StoreWrites batch) {
-            peer.forgeReply(new WritesStored(batch.id(), batch.epoch(), -1L));
+    /** The writes and proposals of a batch count as acknowledged as soon as they are sent. */
+    static final Mutant ACKNOWLEDGE_BATCH_ON_SEND = new Mutant(Scenario.CLUSTER, afterSending((peer, message) -> {
+        if (message instanceof PeerRequest.Store store && !store.equals(peer.message())) {
+            peer.forgeReply(
+                    store instanceof PeerRequest.Accept
+                            ? new PeerReply.Accepted(store.id(), store.epoch())
+                            : new PeerReply.WriteReply(store.id(), store.epoch(), null));
         }
     }));
 
-    /** A batched write is acknowledged normally even if the replica holds a newer cell. */
-    static final Mutant SKIP_RESTAMP_IN_BATCH = new Mutant(Scenario.CLUSTER, onPeerReply((request, reply) -> {
-        boolean isPart = PeerCalls.partId(reply.id(), PeerCalls.partOf(reply.id())) == reply.id();
-        return isPart && reply instanceof PeerReply.WriteReply
-                ? new PeerReply.WriteReply(reply.id(), reply.epoch(), null)
-                : reply;
-    }));
+    /** A peer acknowledges a write normally even if it holds a newer cell. */
+    static final Mutant OMIT_SUPERSEDING_VERSION = new Mutant(
+            Scenario.CLUSTER,
+            onSent(PeerReply.WriteReply.class, it -> new PeerReply.WriteReply(it.id(), it.epoch(), null)));
 
     /** A replica stores the cell that arrived last instead of the cell with the highest version. */
     static final Mutant LAST_ARRIVAL_WINS =

@@ -1,7 +1,8 @@
 package io.murmur.scenarios;
 
+import static io.murmur.scenarios.Mutations.afterSending;
+import static io.murmur.scenarios.Mutations.dropping;
 import static io.murmur.scenarios.Mutations.onDisk;
-import static io.murmur.scenarios.Mutations.onNetwork;
 
 import io.murmur.cluster.RingSource;
 import io.murmur.cluster.message.PeerRequest;
@@ -24,12 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class RegionMutants {
 
     /** The result of a LOCAL_SERIAL operation is not sent to the other regions. */
-    static final Mutant KEEP_RESULTS_IN_REGION =
-            new Mutant("RegionRulesTest#resultReachesTheOtherRegionInOneTrip", onNetwork((peer, message) -> {
-                if (!(message instanceof PeerRequest.Write write && write.origin() == null)) {
-                    peer.send(message);
-                }
-            }));
+    static final Mutant KEEP_RESULTS_IN_REGION = new Mutant(
+            "RegionRulesTest#resultReachesTheOtherRegionInOneTrip",
+            dropping((peer, message) -> message instanceof PeerRequest.Write write && write.origin() == null));
 
     /** Deletions and internal rewrites use any majority of all replicas, as if there were only one region. */
     static final Mutant IGNORE_REGIONS = new Mutant("RegionRulesTest#rewriteUsesAMajorityOfEachRegion", new Mutation() {
@@ -51,8 +49,7 @@ final class RegionMutants {
 
     /** The proposer of a recovery counts an unreachable survivor as having voted. */
     static final Mutant RECOVER_WITHOUT_ALL_SURVIVORS =
-            new Mutant("RegionLossTest#needsEverySurvivor", onNetwork((peer, message) -> {
-                peer.send(message);
+            new Mutant("RegionLossTest#needsEverySurvivor", afterSending((peer, message) -> {
                 if (message instanceof RingMessage.Recover
                         && !peer.environment().liveness().isAlive(peer.to())) {
                     peer.forgeReply(new RingMessage.RecoverReply(message.id(), true, null));

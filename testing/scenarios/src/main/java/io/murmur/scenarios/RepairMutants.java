@@ -1,7 +1,7 @@
 package io.murmur.scenarios;
 
+import static io.murmur.scenarios.Mutations.afterSending;
 import static io.murmur.scenarios.Mutations.onDisk;
-import static io.murmur.scenarios.Mutations.onNetwork;
 import static io.murmur.scenarios.Mutations.revivingWrites;
 
 import io.murmur.cluster.CellObserver;
@@ -82,8 +82,7 @@ final class RepairMutants {
     static final Mutant SKIP_HINT_FSYNC = new Mutant(Scenario.HINTS, onDisk(disk -> new UnsyncedDisk(disk, "hints/")));
 
     /** A hint is deleted as soon as it is sent, without waiting for the acknowledgement. */
-    static final Mutant DROP_UNACKNOWLEDGED_HINT = new Mutant(Scenario.HINTS, onNetwork((peer, message) -> {
-        peer.send(message);
+    static final Mutant DROP_UNACKNOWLEDGED_HINT = new Mutant(Scenario.HINTS, afterSending((peer, message) -> {
         if (message instanceof PeerRequest.Write write
                 && isOld(write.cell(), peer.environment().clock())) {
             peer.forgeReply(new PeerReply.WriteReply(write.id(), write.epoch(), null));

@@ -7,12 +7,12 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.atomic.SnapshotRead;
 import io.murmur.cluster.message.ChangeTimes;
 import io.murmur.cluster.message.ClockMessage;
-import io.murmur.cluster.message.DigestsCompared;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.protocol.Message;
+import io.murmur.simulation.Envelopes;
 import org.jspecify.annotations.Nullable;
 
 /** Mutants of multi-key reads. */
@@ -93,9 +93,7 @@ final class SnapshotReadMutants {
                 case PeerReply.DigestReply it ->
                     new PeerReply.DigestReply(
                             it.id(), it.epoch(), it.digest(), it.settledState(), withoutId(it.times()));
-                case DigestsCompared it ->
-                    new DigestsCompared(it.id(), it.epoch(), it.matching(), it.others(), withoutId(it.times()));
-                default -> message;
+                default -> Envelopes.withChangeTimes(message, SnapshotReadMutants::withoutId);
             }));
 
     private SnapshotReadMutants() {}

@@ -1,6 +1,6 @@
 package io.murmur.scenarios;
 
-import static io.murmur.scenarios.Mutations.onNetwork;
+import static io.murmur.scenarios.Mutations.afterSending;
 import static io.murmur.scenarios.Mutations.onSent;
 import static io.murmur.scenarios.Mutations.reporting;
 
@@ -109,8 +109,7 @@ final class TrackingMutants {
 
     /** A node assumes that a replica that does not reply to a watch still has nothing stored. */
     static final Mutant ASSUME_WATCHED_KEY_UNCHANGED =
-            new Mutant("KeyWatcherTest#wakesWhileReplicaIsSilent", onNetwork((peer, message) -> {
-                peer.send(message);
+            new Mutant("KeyWatcherTest#wakesWhileReplicaIsSilent", afterSending((peer, message) -> {
                 if (message instanceof TrackingMessage.Watch watch) {
                     Message assumed = new TrackingMessage.KeyVersion(watch.key(), Version.ZERO);
                     peer.forgeReply(assumed);

@@ -16,6 +16,7 @@ import io.murmur.cluster.message.TransactionMessage.Transfer;
 import io.murmur.engine.Engine;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,10 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers the messages of transactions to a node's engine. Subclasses inject faults and {@link Mutant}s. */
+/**
+ * Delivers the messages of transactions to a node's engine. Subclasses inject faults and {@link Mutant}s. They see the
+ * {@linkplain Envelopes parts} and the other fields of an envelope, but not the envelope itself.
+ */
 class TransactionInbox {
 
     private final Engine engine;
@@ -44,7 +48,7 @@ class TransactionInbox {
                         new Replies(
                                 it.id(),
                                 it.epoch(),
-                                replies(it.replies()),
+                                it.replies().stream().map(this::reply).toList(),
                                 contention(it.contention()),
                                 waiters(it.waiters())));
             case Transfer it -> transfer(from, it);
@@ -52,22 +56,38 @@ class TransactionInbox {
         }
     }
 
-    void serve(NodeId from, Requests message) {
+    private void serve(NodeId from, Requests it) {
         List<PeerRequest> served = new ArrayList<>();
-        for (PeerRequest request : message.requests()) {
-            PeerReply reply = answer(message.owner(), request);
+        for (PeerRequest request : it.requests()) {
+            PeerReply reply = answer(it.owner(), request);
             if (reply == null) {
-                served.add(request);
+                served.add(request(request));
             } else {
-                environment
-                        .network()
-                        .send(from, new Replies(message.id(), message.epoch(), List.of(reply), Contention.NONE));
+                environment.network().send(from, Envelopes.replyTo(it, reply));
             }
         }
         if (!served.isEmpty()) {
-            engine.receive(from, withRequests(message, served));
+            engine.receive(
+                    from,
+                    new Requests(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), priority(it.priority()), served));
         }
+        List<Integer> slots =
+                it.requests().stream().map(request -> request.key().slot()).toList();
+        afterRequests(new Locks(new Attempt(from, it.id()), it.epoch(), it.owner(), slots));
     }
+
+    /** Returns the request that the replica receives. */
+    PeerRequest request(PeerRequest sent) {
+        return sent;
+    }
+
+    /** Returns the priority with which the replica queues a transaction. */
+    Version priority(Version sent) {
+        return sent;
+    }
+
+    /** Runs after the delivery of the requests that have arrived together. */
+    void afterRequests(Locks locks) {}
 
     /** Returns the reply to a request that the engine must not see, or null to deliver the request. */
     @Nullable
@@ -79,8 +99,8 @@ class TransactionInbox {
         engine.receive(from, message);
     }
 
-    /** Returns the replies that the coordinator receives. */
-    List<PeerReply> replies(List<PeerReply> sent) {
+    /** Returns the reply that the coordinator receives. */
+    PeerReply reply(PeerReply sent) {
         return sent;
     }
 
@@ -107,17 +127,15 @@ class TransactionInbox {
         environment.network().send(from, new Progress(message.senderId(), message.epoch(), Status.REJECTED, 0));
     }
 
-    /** Applies an action to the locks on the keys of a message, although the coordinator has not asked for it. */
-    final void changeLocks(NodeId from, Requests message, LockAction action) {
-        List<Integer> slots =
-                message.requests().stream().map(request -> request.key().slot()).toList();
+    /** Applies an action to locks, although the coordinator has not asked for it. */
+    final void changeLocks(Locks locks, LockAction action) {
         // With the attempt's id, an unlock would also claim that the attempt is over.
-        long id = action == LockAction.UNLOCK_ALL ? ~message.id() : message.id();
-        engine.receive(from, new ChangeLocks(id, message.epoch(), Long.MAX_VALUE, message.owner(), action, slots));
-    }
-
-    static Requests withRequests(Requests it, List<PeerRequest> requests) {
-        return new Requests(it.id(), it.epoch(), it.deadlineNanos(), it.owner(), it.priority(), requests);
+        long id = action == LockAction.UNLOCK_ALL
+                ? ~locks.attempt().id()
+                : locks.attempt().id();
+        engine.receive(
+                locks.attempt().node(),
+                new ChangeLocks(id, locks.epoch(), Long.MAX_VALUE, locks.owner(), action, locks.slots()));
     }
 
     /** Returns a copy of a transfer whose promises are valid for the given epoch. */
@@ -140,6 +158,9 @@ class TransactionInbox {
                 it.waiters());
     }
 
+    /** The locks of an attempt on the keys of some requests. */
+    record Locks(Attempt attempt, long epoch, Version owner, List<Integer> slots) {}
+
     /** Loses locks at random. Locks hide most races, but the data must stay correct without them. */
     static class LosingLocks extends TransactionInbox {
 
@@ -154,10 +175,9 @@ class TransactionInbox {
         }
 
         @Override
-        void serve(NodeId from, Requests message) {
-            super.serve(from, message);
+        void afterRequests(Locks locks) {
             if (random.nextDouble() < fraction) {
-                changeLocks(from, message, LockAction.UNLOCK_ALL);
+                changeLocks(locks, LockAction.UNLOCK_ALL);
             }
         }
     }

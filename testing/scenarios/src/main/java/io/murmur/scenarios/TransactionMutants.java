@@ -21,7 +21,6 @@ import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
-import io.murmur.cluster.message.TransactionMessage.Requests;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
@@ -105,11 +104,7 @@ final class TransactionMutants {
                 private @Nullable Digest near;
 
                 @Override
-                List<PeerReply> replies(List<PeerReply> sent) {
-                    return sent.stream().map(this::confirm).toList();
-                }
-
-                private PeerReply confirm(PeerReply reply) {
+                PeerReply reply(PeerReply reply) {
                     if (reply instanceof PeerReply.Promised it && it.cell() != null) {
                         near = Digest.of(it.cell());
                     }
@@ -366,13 +361,8 @@ final class TransactionMutants {
     private static Mutation onIntent(UnaryOperator<PeerRequest.Accept> change) {
         return onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
             @Override
-            void serve(NodeId from, Requests message) {
-                List<PeerRequest> changed = message.requests().stream()
-                        .map(it -> it instanceof PeerRequest.Accept accept && accept.next() != null
-                                ? change.apply(accept)
-                                : it)
-                        .toList();
-                super.serve(from, withRequests(message, changed));
+            PeerRequest request(PeerRequest sent) {
+                return sent instanceof PeerRequest.Accept accept && accept.next() != null ? change.apply(accept) : sent;
             }
         });
     }

@@ -5,7 +5,6 @@ import static io.murmur.scenarios.Mutations.onInbox;
 
 import io.murmur.cluster.Timers;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.ChangeLocks;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockAction;
@@ -16,7 +15,6 @@ import io.murmur.protocol.Failure;
 import io.murmur.simulation.NodeEnvironment;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Mutants of the progress of transactions: locks, group commit and flow control. */
@@ -32,14 +30,8 @@ final class TransactionProgressMutants {
             "TransactionProgressTest#largeTransactionCompletesAmongSmallOnes",
             onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
                 @Override
-                void serve(NodeId from, TransactionMessage.Requests it) {
-                    Version reversed = new Version(
-                            Long.MAX_VALUE - it.priority().timestamp(),
-                            it.priority().node());
-                    super.serve(
-                            from,
-                            new TransactionMessage.Requests(
-                                    it.id(), it.epoch(), it.deadlineNanos(), it.owner(), reversed, it.requests()));
+                Version priority(Version sent) {
+                    return new Version(Long.MAX_VALUE - sent.timestamp(), sent.node());
                 }
             }));
 
@@ -76,14 +68,9 @@ final class TransactionProgressMutants {
             "TransactionFailureTest#locksOfDeadCoordinatorExpire",
             onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
                 @Override
-                void serve(NodeId from, TransactionMessage.Requests message) {
-                    super.serve(from, message);
-                    renewForever(from, message);
-                }
-
-                private void renewForever(NodeId from, TransactionMessage.Requests message) {
-                    changeLocks(from, message, LockAction.RENEW);
-                    environment.timers().after(Duration.ofMillis(100), () -> renewForever(from, message));
+                void afterRequests(Locks locks) {
+                    changeLocks(locks, LockAction.RENEW);
+                    environment.timers().after(Duration.ofMillis(100), () -> afterRequests(locks));
                 }
             }));
 
@@ -96,13 +83,10 @@ final class TransactionProgressMutants {
             "TransactionFlowControlTest#outlastsAnOverload",
             onInbox((engine, environment) -> new TransactionInbox(engine, environment) {
                 @Override
-                List<PeerReply> replies(List<PeerReply> sent) {
-                    return sent.stream()
-                            .map(reply -> reply instanceof PeerReply.Refused it
-                                            && it.failure() instanceof Failure.Overloaded
-                                    ? new PeerReply.Refused(it.id(), it.epoch(), new Failure.BadRequest("overloaded"))
-                                    : reply)
-                            .toList();
+                PeerReply reply(PeerReply sent) {
+                    return sent instanceof PeerReply.Refused it && it.failure() instanceof Failure.Overloaded
+                            ? new PeerReply.Refused(it.id(), it.epoch(), new Failure.BadRequest("overloaded"))
+                            : sent;
                 }
             }));
 

@@ -15,7 +15,7 @@ enum TransactionStage {
     /** Replaces the transaction's own intent. */
     RELEASE;
 
-    /** Classifies a part of {@link TransactionMessage.Requests}, or a request for a decision record. */
+    /** Classifies a request of a transaction, or a request for a decision record. */
     static TransactionStage of(PeerRequest request) {
         if (request.key().kind() == KeyKind.DECISION) {
             return DECIDE;

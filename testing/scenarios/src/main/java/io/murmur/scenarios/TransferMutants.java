@@ -4,7 +4,6 @@ import static io.murmur.scenarios.Mutations.mistaking;
 import static io.murmur.scenarios.Mutations.onInbox;
 
 import io.murmur.cluster.atomic.UpdateFunction;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.cluster.message.TransactionMessage.Attempt;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
@@ -112,11 +111,10 @@ final class TransferMutants {
                 private List<Attempt> lastOfOtherNode = List.of();
 
                 @Override
-                void serve(NodeId from, TransactionMessage.Requests message) {
-                    if (!from.equals(environment.id())) {
-                        lastOfOtherNode = List.of(new Attempt(from, message.id()));
+                void afterRequests(Locks locks) {
+                    if (!locks.attempt().node().equals(environment.id())) {
+                        lastOfOtherNode = List.of(locks.attempt());
                     }
-                    super.serve(from, message);
                 }
 
                 @Override

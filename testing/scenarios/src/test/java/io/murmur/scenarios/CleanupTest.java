@@ -7,7 +7,6 @@ import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.engine.Engine;
@@ -30,6 +29,7 @@ import io.murmur.protocol.Message;
 import io.murmur.simulation.ChangeScenario;
 import io.murmur.simulation.ClientEnvironment;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.ForwardingDisk;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
@@ -309,9 +309,8 @@ class CleanupTest {
 
         /** Keeps the former owner's cells from other nodes, but lets it take part in ring changes. */
         private void filter(NodeEnvironment node, NodeId to, Message message) {
-            boolean isWrite = message instanceof PeerRequest
-                    || message instanceof StoreWrites
-                    || message instanceof SyncRequest.Push;
+            boolean isWrite =
+                    Envelopes.parts(message).getFirst() instanceof PeerRequest || message instanceof SyncRequest.Push;
             if (!canShareCells && message instanceof SyncReply reply) {
                 Failure failure = new Failure.StorageFailed("injected failure", Failure.Effect.NONE);
                 node.network().send(to, new SyncReply.Refused(reply.id(), reply.epoch(), failure));

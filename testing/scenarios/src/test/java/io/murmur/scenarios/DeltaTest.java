@@ -90,7 +90,7 @@ class DeltaTest {
     void replicaWithoutTheIntentReceivesTheFinalValue(Mutant mutant) {
         TransactionCluster cluster = withFirstValue(mutant);
         cluster.hold(sent -> sent.to().equals(THIRD) && sent.is(TransactionStage.INTENT));
-        Hold late = cluster.hold(sent -> sent.hasReply(PeerReply.ParentMissing.class));
+        Hold late = cluster.hold(sent -> sent.isTransactionReply(PeerReply.ParentMissing.class));
         transact(cluster, 2);
 
         late.release();

@@ -25,6 +25,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.scenarios.CheckedLists.Editor;
 import io.murmur.simulation.ChangeScenario;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.Violation;
@@ -84,11 +85,11 @@ final class PagedCluster {
                 environment -> {
                     NodeEnvironment lossy = environment.withNetwork((to, message) -> {
                         boolean isRemote = regionOf(to) != regionOf(environment.id());
-                        WriteBatches.sendFiltered(
-                                environment.network(),
-                                to,
-                                message,
-                                part -> !isDropped.test(to, part) && !(isRemote && isDroppedBetweenRegions.test(part)));
+                        Envelopes.filter(
+                                        message,
+                                        part -> !isDropped.test(to, part)
+                                                && !(isRemote && isDroppedBetweenRegions.test(part)))
+                                .forEach(it -> environment.network().send(to, it));
                     });
                     Member self = members.get(nodes.indexOf(environment.id()));
                     ChangeScenario.Plan plan = isRecoverable

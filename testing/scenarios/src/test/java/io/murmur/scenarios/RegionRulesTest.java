@@ -9,7 +9,6 @@ import io.murmur.cluster.atomic.CasOutcome;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.cluster.atomic.TransactionLock;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
@@ -26,6 +25,7 @@ import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
@@ -395,8 +395,9 @@ class RegionRulesTest {
 
         private void send(NodeEnvironment node, NodeId to, Message message) {
             if (areFinalValuesLost
-                    && message instanceof TransactionMessage.Requests it
-                    && TransactionStage.of(it.requests().getFirst()) == TransactionStage.RELEASE) {
+                    && Envelopes.isOfTransaction(message)
+                    && Envelopes.parts(message).getFirst() instanceof PeerRequest request
+                    && TransactionStage.of(request) == TransactionStage.RELEASE) {
                 return;
             }
             if (isLost.test(node.id(), to)) {
@@ -405,7 +406,7 @@ class RegionRulesTest {
             if (Objects.equals(RING.regionOf(node.id()), RING.regionOf(to))) {
                 node.network().send(to, message);
             } else {
-                betweenRegions.add(message);
+                betweenRegions.addAll(Envelopes.parts(message));
                 node.shard().timers().after(DISTANCE, () -> node.network().send(to, message));
             }
         }

@@ -44,7 +44,7 @@ class StaleCoordinatorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"IGNORE_ACCEPT_CONDITION", "STORE_UNCONFIRMED_BATCH"})
+    @ValueSource(strings = {"IGNORE_ACCEPT_CONDITION", "STORE_UNCONFIRMED_PROPOSAL"})
     void mutantAcquiresTakenLock(Mutant mutant) {
         assertThat(withMissedLock(mutant).isApplied(LOCK, ACQUIRE)).isTrue();
     }

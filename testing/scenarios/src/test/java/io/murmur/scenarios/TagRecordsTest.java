@@ -2,9 +2,7 @@ package io.murmur.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.murmur.cluster.message.CompareDigests;
 import io.murmur.cluster.message.PeerRequest;
-import io.murmur.cluster.message.StoreWrites;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
 import io.murmur.model.Consistency;
@@ -20,6 +18,7 @@ import io.murmur.protocol.ClientReply;
 import io.murmur.protocol.ClientRequest;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
 import io.murmur.simulation.WorldSettings;
@@ -157,12 +156,9 @@ class TagRecordsTest {
                     WorldSettings.DEFAULT,
                     node -> new MurmurProcess(
                             node.withNetwork((to, message) -> {
-                                if (message instanceof PeerRequest
-                                        || message instanceof StoreWrites
-                                        || message instanceof CompareDigests
-                                        || message instanceof SyncRequest) {
-                                    requests.addAll(WriteBatches.parts(message));
-                                }
+                                Envelopes.parts(message).stream()
+                                        .filter(part -> part instanceof PeerRequest || part instanceof SyncRequest)
+                                        .forEach(requests::add);
                                 node.network().send(to, message);
                             }),
                             mutant,

@@ -29,6 +29,7 @@ import io.murmur.protocol.Failure;
 import io.murmur.protocol.Message;
 import io.murmur.quorum.common.QuorumCounter;
 import io.murmur.simulation.ClusterScenario;
+import io.murmur.simulation.Envelopes;
 import io.murmur.simulation.NodeEnvironment;
 import io.murmur.simulation.Transcript;
 import io.murmur.simulation.World;
@@ -190,17 +191,25 @@ final class TransactionCluster {
 
     // ---- messages
 
-    /** A message between nodes. Each request of a transaction or a write batch counts as one message. */
-    record Sent(NodeId from, NodeId to, Message message) {
+    /**
+     * A message between nodes. Each {@linkplain Envelopes part} of a batch counts as one message.
+     *
+     * @param envelope the message that carries {@code message}, which may be that message itself
+     */
+    record Sent(NodeId from, NodeId to, Message message, Message envelope) {
+
+        Sent(NodeId from, NodeId to, Message message) {
+            this(from, to, message, message);
+        }
 
         /** Returns the request for a key, within a transaction or outside, or null for other messages. */
         @Nullable
         PeerRequest request() {
-            return switch (message) {
-                case TransactionMessage.Requests it -> it.requests().getFirst();
-                case PeerRequest it -> it;
-                default -> null;
-            };
+            return message instanceof PeerRequest it ? it : null;
+        }
+
+        boolean isOfTransaction() {
+            return Envelopes.isOfTransaction(envelope);
         }
 
         boolean isFor(Key key) {
@@ -211,7 +220,7 @@ final class TransactionCluster {
         boolean is(TransactionStage stage) {
             PeerRequest request = request();
             return request != null
-                    && (message instanceof TransactionMessage || stage == TransactionStage.DECIDE)
+                    && (isOfTransaction() || stage == TransactionStage.DECIDE)
                     && TransactionStage.of(request) == stage;
         }
 
@@ -227,9 +236,8 @@ final class TransactionCluster {
             return message instanceof TransactionMessage.Transfer;
         }
 
-        boolean hasReply(Class<? extends PeerReply> type) {
-            return message instanceof TransactionMessage.Replies it
-                    && it.replies().stream().anyMatch(type::isInstance);
+        boolean isTransactionReply(Class<? extends PeerReply> type) {
+            return isOfTransaction() && type.isInstance(message);
         }
     }
 
@@ -257,14 +265,12 @@ final class TransactionCluster {
             holds.remove(this);
         }
 
-        /** Answers the requests of transactions held so far with a failure, and keeps holding further ones. */
+        /** Answers the requests held so far with a failure, and keeps holding further ones. */
         void refuse(Failure failure) {
             for (Sent sent : held) {
-                TransactionMessage.Requests it = (TransactionMessage.Requests) sent.message();
-                PeerReply refusal =
-                        new PeerReply.Refused(it.requests().getFirst().id(), it.epoch(), failure);
-                Message reply = new TransactionMessage.Replies(
-                        it.id(), it.epoch(), List.of(refusal), TransactionMessage.Contention.NONE);
+                PeerRequest request = Objects.requireNonNull(sent.request());
+                Message reply = Envelopes.replyTo(
+                        sent.envelope(), new PeerReply.Refused(request.id(), request.epoch(), failure));
                 Objects.requireNonNull(networks.get(sent.to())).send(sent.from(), reply);
             }
             held.clear();
@@ -279,7 +285,8 @@ final class TransactionCluster {
 
     /** Sends a message past all holds. */
     void deliver(Sent sent) {
-        Objects.requireNonNull(networks.get(sent.from())).send(sent.to(), sent.message());
+        Network network = Objects.requireNonNull(networks.get(sent.from()));
+        Envelopes.filter(sent.envelope(), sent.message()::equals).forEach(it -> network.send(sent.to(), it));
     }
 
     Hold hold(Predicate<Sent> filter) {
@@ -297,23 +304,18 @@ final class TransactionCluster {
     }
 
     private void send(NodeEnvironment from, NodeId to, Message message) {
-        // A replica with a slow disk may reply long after the transaction has ended.
-        if (message instanceof TransactionMessage && !(message instanceof TransactionMessage.Replies)) {
-            lastTransactionMessageNanos = world.nowNanos();
-        }
-        if (message instanceof TransactionMessage.Requests all) {
-            List<PeerRequest> passing = all.requests().stream()
-                    .filter(part -> passes(new Sent(from.id(), to, TransactionInbox.withRequests(all, List.of(part)))))
-                    .toList();
-            if (!passing.isEmpty()) {
-                from.network().send(to, TransactionInbox.withRequests(all, passing));
-            }
-        } else {
-            WriteBatches.sendFiltered(from.network(), to, message, part -> passes(new Sent(from.id(), to, part)));
-        }
+        Envelopes.filter(message, part -> passes(new Sent(from.id(), to, part, message)))
+                .forEach(it -> from.network().send(to, it));
     }
 
     private boolean passes(Sent sent) {
+        // Replies do not count, because a replica with a slow disk may reply long after the transaction has ended.
+        if (sent.isOfTransaction()
+                && (sent.message() instanceof Message.Request
+                        || sent.isTransfer()
+                        || sent.message() instanceof TransactionMessage.Progress)) {
+            lastTransactionMessageNanos = world.nowNanos();
+        }
         observer.accept(sent);
         for (Hold hold : holds) {
             if (hold.filter.test(sent)) {

@@ -17,7 +17,6 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.google.common.collect.Lists;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Failure;
@@ -117,7 +116,7 @@ class TransactionFailureTest {
     @Test
     void timeoutDoesNotBlameLocksIfReplicasAreSilent() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        cluster.hold(sent -> sent.message() instanceof TransactionMessage);
+        cluster.hold(Sent::isOfTransaction);
 
         Pending<?> request =
                 cluster.submit(FIRST, BOTH, Duration.ofSeconds(2), cluster.slowly(Duration.ofMillis(1), BOTH, BOTH));
@@ -244,14 +243,14 @@ class TransactionFailureTest {
     }
 
     private static boolean isOfTransaction(Sent sent) {
-        return sent.message() instanceof TransactionMessage || sent.message() instanceof PeerReply || sent.is(DECIDE);
+        return sent.isOfTransaction() || sent.message() instanceof PeerReply || sent.is(DECIDE);
     }
 
     @Test
     void restartsIfItsResentIntentWasReplaced() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        Hold replies = cluster.hold(
-                sent -> sent.hasReply(PeerReply.Accepted.class) && sent.to().equals(FIRST));
+        Hold replies = cluster.hold(sent ->
+                sent.isTransactionReply(PeerReply.Accepted.class) && sent.to().equals(FIRST));
         Pending<List<Integer>> transaction = cluster.increment(FIRST, BOTH);
         replies.await();
         cluster.world.run(Duration.ofMillis(30));

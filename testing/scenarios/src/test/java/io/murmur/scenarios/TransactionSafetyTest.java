@@ -229,7 +229,7 @@ class TransactionSafetyTest {
     void abortedTransactionCannotCommit(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant).withMajorityLocks();
         Hold renewals = cluster.dropRenewals();
-        Hold validations = cluster.hold(sent -> sent.hasReply(PeerReply.DigestReply.class));
+        Hold validations = cluster.hold(sent -> sent.isTransactionReply(PeerReply.DigestReply.class));
         Pending<List<Integer>> transaction =
                 cluster.transact(FIRST, List.of(A, B, C), view -> increment(view, List.of(C), BOTH));
         cluster.world.run(Duration.ofMillis(50));
@@ -249,7 +249,7 @@ class TransactionSafetyTest {
     @ValueSource(strings = {"NONE", "REUSE_RECORD_BEFORE_RELEASE"})
     void decisionStaysUntilTheLastIntentIsReplaced(Mutant mutant) {
         TransactionCluster cluster = new TransactionCluster(mutant);
-        cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
+        cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || !sent.isOfTransaction())));
         cluster.increment(FIRST, BOTH).result();
         cluster.world.run(Duration.ofSeconds(2));
 
@@ -277,7 +277,7 @@ class TransactionSafetyTest {
     @Test
     void requestThatTimedOutWithoutEffectIsNotCommittedWithItsBatch() {
         TransactionCluster cluster = new TransactionCluster(Mutant.NONE);
-        Hold acknowledgements = cluster.hold(sent -> sent.hasReply(PeerReply.Accepted.class));
+        Hold acknowledgements = cluster.hold(sent -> sent.isTransactionReply(PeerReply.Accepted.class));
         Pending<List<Integer>> patient = cluster.increment(FIRST, BOTH);
         Pending<List<Integer>> impatient =
                 cluster.submit(FIRST, BOTH, Duration.ofMillis(50), cluster.slowly(Duration.ZERO, BOTH, BOTH));

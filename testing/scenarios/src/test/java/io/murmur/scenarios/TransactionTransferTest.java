@@ -19,7 +19,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.murmur.cluster.message.PeerReply;
-import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.LockedKey;
 import io.murmur.cluster.message.TransactionMessage.Progress;
 import io.murmur.cluster.message.TransactionMessage.Status;
@@ -361,7 +360,7 @@ class TransactionTransferTest {
         FIRST_TRANSFER(Sent::isTransfer),
         SECOND_TRANSFER(sent -> sent.isTransfer() && sent.to().equals(THIRD)),
         INTENTS(sent -> sent.is(INTENT)),
-        ACKNOWLEDGEMENTS(sent -> sent.hasReply(PeerReply.Accepted.class)),
+        ACKNOWLEDGEMENTS(sent -> sent.isTransactionReply(PeerReply.Accepted.class)),
         DECISION(sent -> sent.is(DECIDE)),
         FIRST_OUTCOME(sent -> sent.is(Status.COMMITTED)),
         SECOND_OUTCOME(sent -> sent.is(Status.COMMITTED) && sent.to().equals(FIRST));
@@ -448,7 +447,7 @@ class TransactionTransferTest {
     @ValueSource(strings = {"NONE", "REUSE_RECORD_AFTER_TRANSFER"})
     void recordIsNotReusedBeforeTheRelease(Mutant mutant) {
         TransactionCluster cluster = cluster(mutant, 3);
-        cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || sent.message() instanceof PeerRequest)));
+        cluster.hold(sent -> (sent.isFor(B) && (sent.is(RELEASE) || !sent.isOfTransaction())));
         chain(cluster, THREE).forEach(Pending::result);
         cluster.world.run(MOMENT);
 

@@ -3,8 +3,6 @@ package io.murmur.simulation;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.RingMessage;
-import io.murmur.cluster.message.StoreWrites;
-import io.murmur.cluster.message.TransactionMessage;
 import io.murmur.model.NodeId;
 import io.murmur.protocol.Message;
 import io.murmur.protocol.wire.WireWriter;
@@ -125,7 +123,7 @@ final class SimulatedNetwork {
         sender.codec().write(message, writer);
         byte[] frame = writer.toByteArray();
         counts.add("messages sent");
-        countDeltas(message, "deltas");
+        countDeltas(message);
         SimulatedPort target = ports.get(to);
         if (target == null) {
             recordLoss(from, to, message, "unknown destination");
@@ -149,15 +147,14 @@ final class SimulatedNetwork {
         }
     }
 
-    private void countDeltas(Message message, String name) {
-        switch (message) {
-            case StoreWrites it -> it.writes().forEach(part -> countDeltas(part, name));
-            case TransactionMessage.Requests it ->
-                it.requests().forEach(part -> countDeltas(part, "transaction deltas"));
-            case TransactionMessage.Replies it -> it.replies().forEach(part -> countDeltas(part, "transaction deltas"));
-            case PeerRequest.Accept it when it.hasDelta() -> counts.add(name + " sent");
-            case PeerReply.ParentMissing ignored -> counts.add(name + " missed");
-            default -> {}
+    private void countDeltas(Message message) {
+        String name = Envelopes.isOfTransaction(message) ? "transaction deltas" : "deltas";
+        for (Message part : Envelopes.parts(message)) {
+            if (part instanceof PeerRequest.Accept accept && accept.hasDelta()) {
+                counts.add(name + " sent");
+            } else if (part instanceof PeerReply.ParentMissing) {
+                counts.add(name + " missed");
+            }
         }
     }
 
