@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Restores backups that earlier builds have made. {@code old-backups/MakeBackup.java}, among the test resources, wrote their
+ * Restores backups of earlier builds. {@code old-backups/MakeBackup.java}, among the test resources, wrote their
  * contents.
  */
 @Timeout(180)

@@ -186,7 +186,7 @@ final class RollbackDetector {
         }
     }
 
-    /** Asks a node for its answer if that is still needed. A node outside the ring is asked too, to reveal a newer ring. */
+    /** Asks a node for its answer if that is still needed. The answer of a non-member may reveal a newer ring. */
     void ask(NodeId node) {
         boolean isUnchecked = isStarted && !node.equals(self) && unchecked.containsKey(node);
         boolean isAwaited = !gate.admits(node) && !answered.contains(node);

@@ -141,7 +141,8 @@ public final class Redirects {
         }
 
         /**
-         * Returns the {@code MOVED} error for a key during shutdown, or null if the command should run on this node. Call it only for the cluster-mode port.
+         * Returns the {@code MOVED} error for a key during shutdown, or null if the command should run on this node.
+         * Call it only for the cluster-mode port.
          */
         @Nullable
         String redirect(byte[] key) {
