@@ -47,7 +47,7 @@ final class MembershipMutants {
 
     /** Finalization counts any reply as support for the new cluster version. */
     static final Mutant FINALIZE_WITH_OUTDATED_NODE = new Mutant(
-            "FinalizationTest#mutantFinalizesWithOutdatedMember",
+            Scenario.UPGRADE,
             onSent(
                     VersionMessage.Supported.class,
                     message -> new VersionMessage.Supported(message.id(), ClusterVersion.KNOWN)));
