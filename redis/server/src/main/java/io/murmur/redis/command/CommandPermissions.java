@@ -118,16 +118,13 @@ public final class CommandPermissions {
 
     public static CacheSettings cache(
             CacheLookup caches, CacheSettings selected, Command command, CommandRequest request, List<byte[]> keys) {
-        CacheSettings commonCache = null;
-        for (byte[] key :
-                keys.isEmpty() ? pattern(command, request) : command.keys().withPatterns(keys, request)) {
-            CacheSettings cache = caches.cacheOf(selected, key);
-            if (commonCache != null) {
-                checkSameCache(commonCache, cache);
-            }
-            commonCache = cache;
+        List<byte[]> names =
+                keys.isEmpty() ? pattern(command, request) : command.keys().withPatterns(keys, request);
+        CacheSettings cache = names.isEmpty() ? selected : caches.cacheOf(selected, names.get(0));
+        for (int index = 1; index < names.size(); index++) {
+            checkSameCache(cache, caches.cacheOf(selected, names.get(index)));
         }
-        return commonCache == null ? selected : commonCache;
+        return cache;
     }
 
     /** Throws a {@link CommandException} if two keys of one command belong to different caches. */

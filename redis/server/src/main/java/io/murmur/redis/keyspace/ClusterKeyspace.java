@@ -189,38 +189,33 @@ public final class ClusterKeyspace implements Keyspace {
                 : current;
     }
 
-    private void dispatch(CommandCall call, ClientRequest request, Consumer<ClientReply> callback) {
-        dispatch(call, call, request, callback);
-    }
-
     private void dispatch(
             CommandCall call, Requester requester, ClientRequest request, Consumer<ClientReply> callback) {
-        data.call(
-                request,
-                call.nanos(),
-                requester,
-                call.session().loop(),
-                reply -> call.runStep(() -> callback.accept(reply)));
+        data.call(request, call.nanos(), requester, call.session().loop(), call.asStep(callback));
     }
 
     @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
-        ClientRequest.Get get = new ClientRequest.Get(
-                0, 0, readDeadline(call), key(call, key), call.levels().read());
-        dispatch(call, get, reply -> {
-            switch (((ClientReply.One) reply).result()) {
-                case ClientReply.Value value -> {
-                    Cell.Live cell = Placeholders.toNull(value.cell());
-                    if (cell == null) {
-                        notifier.missed(call, key, false);
+        Key from = key(call, key);
+        dispatch(
+                call,
+                call,
+                new ClientRequest.Get(
+                        0, 0, readDeadline(call), from, call.levels().read()),
+                reply -> {
+                    switch (((ClientReply.One) reply).result()) {
+                        case ClientReply.Value value -> {
+                            Cell.Live cell = Placeholders.toNull(value.cell());
+                            if (cell == null) {
+                                notifier.missed(call, from.bytes(), false);
+                            }
+                            call.session().tracking().readVersion(from, value.seen(), value.cell());
+                            callback.accept(cell);
+                        }
+                        case ClientReply.Failed failed -> fail(call, failed.failure());
+                        default -> throw new IllegalStateException("unexpected reply to a read: " + reply);
                     }
-                    call.session().tracking().readVersion(get.key(), value.seen(), value.cell());
-                    callback.accept(cell);
-                }
-                case ClientReply.Failed failed -> fail(call, failed.failure());
-                default -> throw new IllegalStateException("unexpected reply to a read: " + reply);
-            }
-        });
+                });
     }
 
     /** Waits on a worker thread for a reply. A node that is shutting down may never send it. */
@@ -386,40 +381,36 @@ public final class ClusterKeyspace implements Keyspace {
                 TypedValue.string(value),
                 timeToLiveMillis,
                 call.levels().write());
-        dispatch(
-                call,
-                put,
-                reply -> written(call, to, reply, () -> {
-                    notifier.changed(call, key, KeyChange.overwritten(timeToLiveMillis));
-                    call.session().tracking().wrote(to, timeToLiveMillis, clock);
-                    callback.run();
-                }));
+        dispatch(call, call, put, reply -> {
+            Result result = ((ClientReply.One) reply).result();
+            if (result instanceof ClientReply.Failed failed) {
+                fail(call, failed.failure());
+                return;
+            }
+            recordWrite(call, to, (ClientReply.Written) result);
+            if (!call.cache().events().isEmpty()) {
+                notifier.changed(call, to.bytes(), KeyChange.overwritten(timeToLiveMillis));
+            }
+            call.session().tracking().wrote(to, timeToLiveMillis, clock);
+            callback.run();
+        });
     }
 
     @Override
     public void clear(CommandCall call, Runnable callback) {
         String cache = call.cache().name();
         long deadline = call.nanosForWrite() + Math.max(writeTimeoutNanos, MIN_BULK_TIMEOUT_NANOS);
-        dispatch(call, new ClientRequest.Clear(0, 0, deadline, cache, null, unconditionalLevel(call)), reply -> {
-            if (((ClientReply.One) reply).result() instanceof ClientReply.Failed failed) {
+        dispatch(call, call, new ClientRequest.Clear(0, 0, deadline, cache, null, unconditionalLevel(call)), reply -> {
+            Result result = ((ClientReply.One) reply).result();
+            if (result instanceof ClientReply.Failed failed) {
                 failDeletion(call, failed.failure(), null);
                 return;
             }
             int partitionEnd = data.ring().slotsPerPartition() - 1;
             // WAIT checks the range tombstone of the first partition as a proxy for all partitions.
-            written(call, RangeTombstone.key(cache, 0, partitionEnd), reply, callback);
+            recordWrite(call, RangeTombstone.key(cache, 0, partitionEnd), (ClientReply.Written) result);
+            callback.run();
         });
-    }
-
-    private static void written(CommandCall call, Key key, ClientReply reply, Runnable callback) {
-        switch (((ClientReply.One) reply).result()) {
-            case ClientReply.Written written -> {
-                recordWrite(call, key, written);
-                callback.run();
-            }
-            case ClientReply.Failed failed -> fail(call, failed.failure());
-            default -> throw new IllegalStateException("unexpected reply to a write: " + reply);
-        }
     }
 
     /** Records a write in the session, for {@code WAIT}. Fallback nodes do not count as replicas. */
@@ -604,13 +595,7 @@ public final class ClusterKeyspace implements Keyspace {
             UpdateFunction<R> change,
             Consumer<CasOutcome<AppliedChange<R>>> callback) {
         operation.<AppliedChange<R>>update(
-                key,
-                level,
-                call.nanos(),
-                writeDeadline(call),
-                null,
-                AppliedChange.of(change),
-                outcome -> call.runStep(() -> {
+                key, level, call.nanos(), writeDeadline(call), null, AppliedChange.of(change), call.asStep(outcome -> {
                     if (outcome instanceof CasOutcome.Done<AppliedChange<R>> done) {
                         if (done.result().thrown() != null) {
                             throw done.result().thrown();
@@ -642,7 +627,7 @@ public final class ClusterKeyspace implements Keyspace {
                         call.nanos(),
                         writeDeadline(call),
                         task,
-                        outcome -> call.runStep(() -> onTransactionEnd(call, outcome, callback, onFailure)));
+                        call.asStep(outcome -> onTransactionEnd(call, outcome, callback, onFailure)));
     }
 
     private static <R> void onTransactionEnd(
@@ -667,10 +652,7 @@ public final class ClusterKeyspace implements Keyspace {
                 call.nanos() + Math.max(readTimeoutNanos, MIN_BULK_TIMEOUT_NANOS),
                 call.waits());
         data.countKeys(
-                query,
-                call.session().loop(),
-                count -> call.runStep(() -> callback.accept(count)),
-                failure -> call.runStep(() -> fail(call, failure)));
+                query, call.session().loop(), call.asStep(callback), call.asStep(failure -> fail(call, failure)));
     }
 
     @Override
@@ -693,11 +675,7 @@ public final class ClusterKeyspace implements Keyspace {
                 call.keyKind(),
                 0,
                 call.waits());
-        data.listKeys(
-                query,
-                call.session().loop(),
-                page -> call.runStep(() -> callback.accept(page)),
-                failure -> call.runStep(() -> fail(call, failure)));
+        data.listKeys(query, call.session().loop(), call.asStep(callback), call.asStep(failure -> fail(call, failure)));
     }
 
     private static void recordWrite(CommandCall call, Key key, CasOutcome.Done<?> done) {

@@ -114,7 +114,7 @@ public final class CommandAudit {
             call.reply(reply);
         });
         if (!call.isStaged()) {
-            recorded.runStep(() -> command.handler().run(recorded));
+            recorded.run(command.handler());
             return;
         }
         // Other exceptions must reach the transaction, which uses them to run the script again.

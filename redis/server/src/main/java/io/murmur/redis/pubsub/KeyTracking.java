@@ -249,18 +249,13 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     }
 
     /**
-     * Completes a command after the invalidations for its writes have been dispatched to local clients. Call it on the
-     * connection's event loop.
+     * Completes a command after the invalidations for its {@linkplain ClientSession#hasNewWrites writes} have been
+     * dispatched to local clients. Call it on the connection's event loop.
      */
     public void replyAfterInvalidations(ClientSession session, Runnable reply) {
-        List<ChangeBackend.Write> writes = session.takeNewWrites();
-        if (writes.isEmpty()) {
-            reply.run();
-        } else {
-            // A redirected invalidation takes two tasks: one for the tracking connection, and one for its target.
-            Runnable complete = () -> session.loop().execute(reply);
-            tracker.written(writes, () -> afterPendingTasks(() -> afterPendingTasks(complete)));
-        }
+        // A redirected invalidation takes two tasks: one for the tracking connection, and one for its target.
+        Runnable complete = () -> session.loop().execute(reply);
+        tracker.written(session.takeNewWrites(), () -> afterPendingTasks(() -> afterPendingTasks(complete)));
     }
 
     /**

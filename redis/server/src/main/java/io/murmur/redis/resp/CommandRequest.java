@@ -3,6 +3,7 @@ package io.murmur.redis.resp;
 import com.google.common.base.Ascii;
 import io.murmur.model.Glob;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,11 @@ public final class CommandRequest {
 
     /** Returns the total size of the large arguments, which are charged to the request memory budget. */
     public long largeArgumentBytes() {
-        return bytes() <= RequestDecoder.LARGE_VALUE_BYTES ? 0 : RequestDecoder.largeArgumentBytes(List.of(arguments));
+        long bytes = 0;
+        for (byte[] argument : arguments) {
+            bytes += argument.length > RequestDecoder.LARGE_VALUE_BYTES ? argument.length : 0;
+        }
+        return bytes;
     }
 
     /** Creates a request from strings, for tests and internal commands. */
@@ -169,14 +174,12 @@ public final class CommandRequest {
 
     /** Returns a new request that consists of the arguments starting at an index. */
     public CommandRequest from(int index) {
-        byte[][] rest = new byte[arguments.length - index][];
-        System.arraycopy(arguments, index, rest, 0, rest.length);
-        return new CommandRequest(rest);
+        return new CommandRequest(Arrays.copyOfRange(arguments, index, arguments.length));
     }
 
-    /** Returns the arguments starting at an index. */
+    /** Returns a view of the arguments starting at an index, which must not be modified. */
     public List<byte[]> arguments(int from) {
-        return List.of(arguments).subList(from, arguments.length);
+        return Arrays.asList(arguments).subList(from, arguments.length);
     }
 
     @Override

@@ -275,7 +275,7 @@ public final class ReplyWriter {
     /** Writes a single-line reply, replacing CR and LF with spaces. */
     private void line(char typeByte, String text) {
         out().writeByte(typeByte);
-        out().writeBytes(text.replace('\r', ' ').replace('\n', ' ').getBytes(StandardCharsets.UTF_8));
+        out().writeCharSequence(text.replace('\r', ' ').replace('\n', ' '), StandardCharsets.UTF_8);
         out().writeShort(CRLF);
     }
 

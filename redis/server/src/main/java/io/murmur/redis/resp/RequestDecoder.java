@@ -2,7 +2,6 @@ package io.murmur.redis.resp;
 
 import io.murmur.model.Limits;
 import io.netty.buffer.ByteBuf;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -61,14 +60,16 @@ public final class RequestDecoder {
     private static final int MAX_SKIPPED_BYTES = 512 << 20;
 
     private static final int MAX_NUMBER_LENGTH = 20;
+    private static final int INITIAL_ARGUMENTS = 64;
     private static final byte[] EMPTY = {};
 
     private final MemoryBudget budget;
     private Bounds bounds;
 
     /** The arguments of the request being decoded, or null between requests. */
-    private @Nullable List<byte[]> arguments;
+    private byte @Nullable [][] arguments;
 
+    private int decodedArguments;
     private int remainingArguments;
     private long bytes;
 
@@ -87,15 +88,6 @@ public final class RequestDecoder {
     RequestDecoder(Bounds bounds, MemoryBudget budget) {
         this.bounds = bounds;
         this.budget = budget;
-    }
-
-    /** Returns the total size of the large arguments. */
-    static long largeArgumentBytes(Iterable<byte[]> arguments) {
-        long bytes = 0;
-        for (byte[] argument : arguments) {
-            bytes += argument.length > LARGE_VALUE_BYTES ? argument.length : 0;
-        }
-        return bytes;
     }
 
     /** Sets the limits for subsequent requests. */
@@ -119,7 +111,7 @@ public final class RequestDecoder {
                         return null;
                     }
                     if (!line.isEmpty()) {
-                        return request(line);
+                        return new CommandRequest(line.toArray(byte[][]::new));
                     }
                     continue;
                 }
@@ -135,31 +127,20 @@ public final class RequestDecoder {
                 return null;
             }
             if (remainingArguments == 0) {
-                String error = rejection;
-                rejection = null;
-                return new CommandRequest(error, toArray(end()));
+                return end(arguments);
             }
         }
         return null;
     }
 
-    private static CommandRequest request(List<byte[]> arguments) {
-        return new CommandRequest(toArray(arguments));
-    }
-
-    private static byte[][] toArray(List<byte[]> arguments) {
-        byte[][] array = new byte[arguments.size()][];
-        for (int index = 0; index < array.length; index++) {
-            array[index] = arguments.get(index);
-        }
-        return array;
-    }
-
-    private List<byte[]> end() {
-        List<byte[]> whole = arguments == null ? List.of() : arguments;
+    private CommandRequest end(byte[][] decoded) {
+        CommandRequest request =
+                new CommandRequest(rejection, rejection == null ? decoded : Arrays.copyOf(decoded, decodedArguments));
+        rejection = null;
         arguments = null;
+        decodedArguments = 0;
         bytes = 0;
-        return whole;
+        return request;
     }
 
     /** Reads an array header such as {@code *3}, skipping empty arrays. Returns false if the header is incomplete. */
@@ -179,7 +160,7 @@ public final class RequestDecoder {
                     + " are allowed, so split the command";
         }
         if (count > 0) {
-            arguments = new ArrayList<>((int) Math.min(count, 16));
+            arguments = new byte[(int) Math.min(count, INITIAL_ARGUMENTS)][];
             remainingArguments = (int) count;
         }
         return true;
@@ -260,8 +241,11 @@ public final class RequestDecoder {
             throw new ProtocolException("expected CRLF after a bulk string");
         }
         // Even a request whose name was skipped needs an argument.
-        if (arguments != null && (!isSkipping || arguments.isEmpty())) {
-            arguments.add(part);
+        if (arguments != null && (!isSkipping || decodedArguments == 0)) {
+            if (decodedArguments == arguments.length) {
+                arguments = Arrays.copyOf(arguments, decodedArguments + Math.min(decodedArguments, remainingArguments));
+            }
+            arguments[decodedArguments++] = part;
         }
         argument = null;
         remainingArguments--;
@@ -397,13 +381,5 @@ public final class RequestDecoder {
             case 'a' -> 7;
             default -> letter;
         };
-    }
-
-    @Override
-    public String toString() {
-        return arguments == null
-                ? "between two requests"
-                : "in a request of " + arguments.size() + " arguments so far"
-                        + (arguments.isEmpty() ? "" : ", " + new String(arguments.get(0), StandardCharsets.UTF_8));
     }
 }

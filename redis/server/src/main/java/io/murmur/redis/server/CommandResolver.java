@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandResolver {
 
+    private static final int[] NO_KEYS = {};
+
     private final RespServer server;
     private final ClientSession session;
     private final Commands commands;
@@ -138,7 +140,7 @@ final class CommandResolver {
         Command command = command(request);
         CacheSettings cache = CommandPermissions.cache(server.host(), selected, command, request);
         checkPermissions(command, request, cache, true);
-        return new ResolvedCommand(command, request, session.levels(), selected, cache, new int[0], command.handler());
+        return new ResolvedCommand(command, request, session.levels(), selected, cache, NO_KEYS, command.handler());
     }
 
     /** Implements {@link ClientSession.Connection#isPermitted}. */
@@ -171,7 +173,7 @@ final class CommandResolver {
             server.audit().recordRejection(session, "sent a command without logging in");
             throw new CommandException(SessionErrors.NO_AUTH);
         }
-        return new ResolvedCommand(command, request, session.levels(), session.cache(), new int[0]);
+        return new ResolvedCommand(command, request, session.levels(), session.cache(), NO_KEYS);
     }
 
     private void checkPermissions(Command command, CommandRequest request, CacheSettings cache, boolean isFromScript) {

@@ -80,6 +80,10 @@ final class ReplyStream {
     private final ClientBuffers.Account buffers;
     private final ReplyBudget.Share budget;
     private final Deque<QueuedReply> queue = new ArrayDeque<>(0);
+    private final Runnable scheduledFlush = () -> {
+        this.isFlushScheduled = false;
+        flush();
+    };
     private @Nullable ChannelFuture lastWrite;
     private @Nullable Future<?> checks;
     private boolean hasUnflushedWrites;
@@ -390,10 +394,7 @@ final class ReplyStream {
     void scheduleFlush() {
         if (!isFlushScheduled && !isClosed) {
             isFlushScheduled = true;
-            channel.eventLoop().execute(() -> {
-                isFlushScheduled = false;
-                flush();
-            });
+            channel.eventLoop().execute(scheduledFlush);
         }
     }
 

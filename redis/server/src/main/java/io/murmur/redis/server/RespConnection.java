@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -83,6 +84,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final ReplyStream replies;
     private final OutputStall stall;
     private final Channel channel;
+    private final String address;
     private final ServerMode mode;
     private final LongSupplier nanoTime;
     private final long openedNanos = System.nanoTime();
@@ -93,6 +95,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final CommandTimer commandTimer;
     private final HotKeySketch hotKeys;
     private final SlowCommands slowCommands;
+    private final BiConsumer<PendingCommand, Reply> onReply = this::onReply;
     private @Nullable ResolvedCommand waiting;
     private @Nullable ScheduledFuture<?> deadline;
     /** The end time of the last process pause after which the client was checked for a disconnect. */
@@ -160,6 +163,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     RespConnection(RespServer server, long id, Channel channel, ServerMode mode, LongSupplier nanoTime) {
         this.server = server;
         this.channel = channel;
+        this.address = Addresses.text(channel.remoteAddress());
         this.mode = mode;
         this.nanoTime = nanoTime;
         this.quietSinceNanos = nanoTime.getAsLong();
@@ -523,7 +527,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private void run(ResolvedCommand next, boolean isBatched) {
         long nowNanos = commandTimer.onStarted(next);
         boolean isReplyWanted = session.shouldReplyToNext() || next.enablesReplies();
-        PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, this::onReply);
+        PendingCommand pending = new PendingCommand(next, isReplyWanted, nowNanos, onReply);
         slowCommands.onAdded(pending);
         lastCommand = next.command().name();
         auth.onCommand(next.command());
@@ -542,7 +546,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private void runHandler(ResolvedCommand command, PendingCommand pending, long nowNanos) {
         CommandCall call = new CommandCall(command, session, pending).recordWaitsIn(pending);
         call.beforeHandler(nowNanos);
-        call.runStep(() -> session.transaction().run(command, call, server.transactionBudget()));
+        session.transaction().run(command, call, server.transactionBudget());
         call.afterHandler();
     }
 
@@ -559,7 +563,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private void onReply(PendingCommand command, Reply result) {
-        server.tracking().replyAfterInvalidations(session, () -> complete(command, result));
+        if (session.hasNewWrites()) {
+            server.tracking().replyAfterInvalidations(session, () -> complete(command, result));
+        } else {
+            complete(command, result);
+        }
     }
 
     private void complete(PendingCommand command, Reply result) {
@@ -718,7 +726,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public String address() {
-        return Addresses.text(channel.remoteAddress());
+        return address;
     }
 
     @Override

@@ -476,11 +476,13 @@ public final class ClientSession {
         tracking.stop(this);
     }
 
+    /** Returns whether {@link #takeNewWrites} would return any writes. */
+    public boolean hasNewWrites() {
+        return !newWrites.isEmpty();
+    }
+
     /** Returns the writes to tracked caches since the previous call. */
     public List<ChangeBackend.Write> takeNewWrites() {
-        if (newWrites.isEmpty()) {
-            return List.of();
-        }
         List<ChangeBackend.Write> all = newWrites;
         newWrites = new ArrayList<>();
         return all;

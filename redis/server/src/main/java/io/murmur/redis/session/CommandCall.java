@@ -151,16 +151,25 @@ public final class CommandCall implements AtomicExecutor.Caller {
 
     /** Runs a handler for this command on staged keys, and returns its reply. May be called on any thread. */
     public Reply runStaged(StagingArea area, Command.Handler handler) {
-        return runStaged(area, handler, isFromScript());
+        CommandCall inner = new CommandCall(request, session, levels, cache, null, area, ignored -> {});
+        inner.selectedCache = selectedCache;
+        return inner.replyOf(handler, isFromScript());
     }
 
-    Reply runStaged(StagingArea area, Command.Handler handler, boolean isForScript) {
+    /** Runs a command of a transaction or script on its staged keys, and returns the reply. */
+    static Reply runStaged(ResolvedCommand command, ClientSession session, StagingArea area, boolean isFromScript) {
+        CommandCall call = new CommandCall(
+                command.request(), session, command.levels(), command.cache(), null, area, ignored -> {});
+        call.selectedCache = command.selectedCache();
+        return call.replyOf(command.handler(), isFromScript);
+    }
+
+    private Reply replyOf(Command.Handler handler, boolean isForScript) {
         Reply[] holder = {null};
-        CommandCall inner = new CommandCall(request, session, levels, cache, null, area, reply -> holder[0] = reply);
-        inner.selectedCache = selectedCache;
-        inner.isFromScript = isForScript;
-        handler.run(inner);
-        area.awaitListings();
+        callback = reply -> holder[0] = reply;
+        isFromScript = isForScript;
+        handler.run(this);
+        Objects.requireNonNull(staged).awaitListings();
         return holder[0] == null
                 ? Reply.error("ERR " + request.name() + " is not allowed in a transaction or a script")
                 : holder[0];
@@ -307,14 +316,44 @@ public final class CommandCall implements AtomicExecutor.Caller {
     public void runStep(Runnable step) {
         try {
             step.run();
-        } catch (CommandException e) {
-            replyIfPending(e.reply());
-        } catch (DamagedCollectionException e) {
-            LOG.error("{} found a damaged collection", request, e);
-            replyIfPending(Reply.error("IOERR " + e.getMessage() + "; restore or delete the key"));
         } catch (RuntimeException e) {
-            LOG.error("{} failed unexpectedly", request, e);
-            replyIfPending(Reply.error("ERR internal error; see the node's log"));
+            onException(e);
+        }
+    }
+
+    /** Runs a handler for this command as a {@linkplain #runStep step}. */
+    public void run(Command.Handler handler) {
+        try {
+            handler.run(this);
+        } catch (RuntimeException e) {
+            onException(e);
+        }
+    }
+
+    /** Returns a callback that runs {@code step} as {@link #runStep} does. */
+    public <T extends @Nullable Object> Consumer<T> asStep(Consumer<T> step) {
+        return result -> {
+            try {
+                step.accept(result);
+            } catch (RuntimeException e) {
+                onException(e);
+            }
+        };
+    }
+
+    private void onException(RuntimeException thrown) {
+        Reply error;
+        if (thrown instanceof CommandException e) {
+            error = e.reply();
+        } else if (thrown instanceof DamagedCollectionException) {
+            LOG.error("{} found a damaged collection", request, thrown);
+            error = Reply.error("IOERR " + thrown.getMessage() + "; restore or delete the key");
+        } else {
+            LOG.error("{} failed unexpectedly", request, thrown);
+            error = Reply.error("ERR internal error; see the node's log");
+        }
+        if (callback != null) {
+            reply(error);
         }
     }
 
@@ -331,12 +370,6 @@ public final class CommandCall implements AtomicExecutor.Caller {
         } else {
             staged.requireWorkerThread();
             onResult.accept(compute.get());
-        }
-    }
-
-    private void replyIfPending(Reply reply) {
-        if (callback != null) {
-            reply(reply);
         }
     }
 

@@ -108,7 +108,7 @@ public record KeyPositions(
         if (first == last && count == 0 && option == null && first < request.size()) {
             return List.of(request.argument(first));
         }
-        List<byte[]> keys = new ArrayList<>();
+        List<byte[]> keys = new ArrayList<>(request.size() / step);
         if (first != 0) {
             int end = last < 0 ? request.size() + last : Math.min(last, request.size() - 1);
             for (int index = first; index <= end; index += step) {

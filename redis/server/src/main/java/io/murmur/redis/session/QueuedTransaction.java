@@ -27,6 +27,8 @@ public final class QueuedTransaction {
     /** Transactions up to this size may double the budget, so that a large one cannot make them fail. */
     private static final int SMALL_BYTES = 32 << 10;
 
+    private static final Reply QUEUED = new Reply.Simple("QUEUED");
+
     /** Limits the total size of the commands queued by all connections. Thread-safe. */
     public static final class QueueBudget {
         private final AtomicLong bytes = new AtomicLong();
@@ -97,12 +99,11 @@ public final class QueuedTransaction {
         if (shouldQueue(command.command())) {
             if (command.command().name().equals("select")) {
                 // The commands queued after it belong to the new database. EXEC runs it again, and reports any error.
-                CommandCall preview = call.detached();
-                preview.runStep(() -> command.handler().run(preview));
+                call.detached().run(command.handler());
             }
             call.reply(queue(command, sharedBudget));
         } else {
-            command.handler().run(call);
+            call.run(command.handler());
         }
     }
 
@@ -122,7 +123,7 @@ public final class QueuedTransaction {
         budget = sharedBudget;
         bytes += addedBytes;
         queued.add(command);
-        return new Reply.Simple("QUEUED");
+        return QUEUED;
     }
 
     private Reply reject(String error) {
@@ -217,7 +218,7 @@ public final class QueuedTransaction {
 
     /** Returns the watched keys, each with its state at the time of {@code WATCH}. */
     public Map<Key, KeySnapshot> watched() {
-        return new LinkedHashMap<>(watched);
+        return watched.isEmpty() ? Map.of() : new LinkedHashMap<>(watched);
     }
 
     @Override

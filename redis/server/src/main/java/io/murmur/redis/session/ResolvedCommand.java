@@ -68,7 +68,7 @@ public record ResolvedCommand(
             recorder.publish();
             callback.accept(reply);
         });
-        part.recordWaitsIn(parent.waits()).runStep(() -> handler.run(part));
+        part.recordWaitsIn(parent.waits()).run(handler);
     }
 
     /**
@@ -80,7 +80,7 @@ public record ResolvedCommand(
         long startNanos = System.nanoTime();
         Reply reply;
         try {
-            reply = new CommandCall(this, session, ignored -> {}).runStaged(staged, handler, isFromScript);
+            reply = CommandCall.runStaged(this, session, staged, isFromScript);
         } catch (CommandException e) {
             reply = e.reply();
         }

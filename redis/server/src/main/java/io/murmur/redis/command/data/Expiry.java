@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Determines when a written value expires. */
 sealed interface Expiry {
+    Expiry NEVER = new At(Cell.NEVER);
 
     /**
      * Returns the expiry time in milliseconds since the Unix epoch, or {@link Cell#NEVER}.
@@ -26,7 +27,7 @@ sealed interface Expiry {
     /** Returns the cache's default TTL for a kind of value. */
     static Expiry of(CacheSettings cache, TypedValue.Kind kind) {
         Duration timeToLive = cache.timeToLive(kind);
-        return timeToLive == null ? new At(Cell.NEVER) : new In(timeToLive.toMillis());
+        return timeToLive == null ? NEVER : new In(timeToLive.toMillis());
     }
 
     /**

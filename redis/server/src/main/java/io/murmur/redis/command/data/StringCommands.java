@@ -188,7 +188,7 @@ public final class StringCommands implements CommandGroup {
 
     private void getAndExpire(CommandCall call) {
         SetOptions options = SetOptions.parseGetex(call.request());
-        Expiry requested = options.persists() ? new Expiry.At(Cell.NEVER) : options.lifetime(call.request(), keyspace);
+        Expiry requested = options.persists() ? Expiry.NEVER : options.lifetime(call.request(), keyspace);
         if (requested != null) {
             update(call, StringUpdates.getAndExpire(key(call), requested));
         } else {
