@@ -57,7 +57,10 @@ public final class CommandHistogram {
 
     /** Returns the number of recorded executions. */
     public long calls() {
-        return Arrays.stream(buckets).mapToLong(LongAdder::sum).sum();
+        LongAdder[] counts = buckets;
+        return counts.length == 0
+                ? 0
+                : Arrays.stream(counts).mapToLong(LongAdder::sum).sum();
     }
 
     /**

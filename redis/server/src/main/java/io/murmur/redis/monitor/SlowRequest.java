@@ -60,21 +60,9 @@ public record SlowRequest(
         }
     }
 
-    public SlowRequest(
-            Protocol protocol,
-            String command,
-            boolean isFast,
-            List<byte[]> arguments,
-            @Nullable String cache,
-            byte @Nullable [] key,
-            Client client) {
-        this.protocol = protocol;
-        this.command = command;
-        this.isFast = isFast;
-        this.arguments = truncated(arguments);
-        this.cache = cache;
-        this.key = key == null || key.length > MAX_KEY_BYTES ? null : key;
-        this.client = client;
+    public SlowRequest {
+        arguments = truncated(arguments);
+        key = key == null || key.length > MAX_KEY_BYTES ? null : key;
     }
 
     /** Describes a Redis command. Call it on the session's event loop. */
@@ -93,20 +81,18 @@ public record SlowRequest(
 
     /** Returns the estimated heap size. */
     long bytes() {
-        return OVERHEAD_BYTES
-                + client.address().length()
-                + client.name().length()
-                + (key == null ? 0 : key.length)
-                + arguments.stream()
-                        .mapToLong(argument -> OVERHEAD_BYTES + argument.length)
-                        .sum();
+        long bytes = OVERHEAD_BYTES + client.address().length() + client.name().length();
+        for (byte[] argument : arguments) {
+            bytes += OVERHEAD_BYTES + argument.length;
+        }
+        return bytes + (key == null ? 0 : key.length);
     }
 
     private static List<byte[]> truncated(List<byte[]> arguments) {
-        List<byte[]> result = new ArrayList<>();
         int limit = arguments.size() > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : arguments.size();
-        for (byte[] argument : arguments.subList(0, limit)) {
-            result.add(truncated(argument));
+        List<byte[]> result = new ArrayList<>(limit + 1);
+        for (int index = 0; index < limit; index++) {
+            result.add(truncated(arguments.get(index)));
         }
         if (limit < arguments.size()) {
             result.add(("... (" + (arguments.size() - limit) + " more arguments)").getBytes(UTF_8));

@@ -65,7 +65,9 @@ public final class SlowSummary {
 
     /** Drops the expired periods, and returns the others. */
     private Map<Long, Period> periodsAt(long unixMillis) {
-        periods.headMap(unixMillis / PERIOD_MILLIS - FULL_PERIODS).clear();
+        while (!periods.isEmpty() && periods.firstKey() < unixMillis / PERIOD_MILLIS - FULL_PERIODS) {
+            periods.pollFirstEntry();
+        }
         return periods;
     }
 
