@@ -238,62 +238,44 @@ public final class EngineShard {
      */
     public <R> void submit(AtomicRequest<R> request, Executor callerLoop, Consumer<CasOutcome<R>> callback) {
         Operation operation = request instanceof AtomicRequest.OneKey ? Operation.CHANGE : Operation.CHANGE_ALL;
-        run(
-                operation,
-                request.sinceNanos(),
-                request.requester().waits(),
-                callerLoop,
-                callback,
-                done -> quorum.submit(request, done));
+        WaitRecorder waits = request.requester().waits();
+        Consumer<CasOutcome<R>> done = timed(operation, request.sinceNanos(), waits, callerLoop, callback);
+        run(waits, () -> quorum.submit(request, done));
     }
 
     /** Lists keys; see {@link QuorumShard#keys}. Thread-safe. */
     void keys(KeysCall call, Executor callerLoop, Consumer<KeysOutcome> callback) {
-        run(
-                Operation.LIST_KEYS,
-                clock.monotonicNanos(),
-                call.waits(),
-                callerLoop,
-                callback,
-                done -> quorum.keys(call, done));
+        Consumer<KeysOutcome> done =
+                timed(Operation.LIST_KEYS, clock.monotonicNanos(), call.waits(), callerLoop, callback);
+        run(call.waits(), () -> quorum.keys(call, done));
     }
 
     /** Counts keys; see {@link QuorumShard#countKeys}. Thread-safe. */
     void countKeys(CountCall call, Executor callerLoop, Consumer<CountOutcome> callback) {
-        run(
-                Operation.LIST_KEYS,
-                clock.monotonicNanos(),
-                call.waits(),
-                callerLoop,
-                callback,
-                done -> quorum.countKeys(call, done));
+        Consumer<CountOutcome> done =
+                timed(Operation.LIST_KEYS, clock.monotonicNanos(), call.waits(), callerLoop, callback);
+        run(call.waits(), () -> quorum.countKeys(call, done));
     }
 
-    /**
-     * Starts a request on this shard's thread, records its latency, and runs {@code callback} on {@code callerLoop}.
-     */
-    private <T> void run(
-            Operation operation,
-            long sinceNanos,
-            WaitRecorder waits,
-            Executor callerLoop,
-            Consumer<T> callback,
-            Consumer<Consumer<T>> request) {
-        Executor caller = loop.isCurrent() ? Runnable::run : waits.queueingIn(callerLoop, clock::monotonicNanos);
-        Consumer<T> once = Invariants.once(callback);
-        run(
-                waits,
-                () -> request.accept(outcome -> {
-                    latencies.record(operation, clock.monotonicNanos() - sinceNanos);
-                    if (outcome instanceof CasOutcome.Failed<?> failed) {
-                        latencies.recordFailure(failed.failure());
-                    } else if (outcome instanceof CountOutcome.Failed failed) {
-                        latencies.recordFailure(failed.failure());
-                    } else if (outcome instanceof KeysOutcome.Failed failed) {
-                        latencies.recordFailure(failed.failure());
-                    }
-                    caller.execute(() -> once.accept(outcome));
-                }));
+    /** Returns a callback that records a request's latency, and then runs {@code callback} on {@code callerLoop}. */
+    private <T> Consumer<T> timed(
+            Operation operation, long sinceNanos, WaitRecorder waits, Executor callerLoop, Consumer<T> callback) {
+        Executor caller = loop.isCurrent() ? null : waits.queueingIn(callerLoop, clock::monotonicNanos);
+        return Invariants.once(outcome -> {
+            latencies.record(operation, clock.monotonicNanos() - sinceNanos);
+            if (outcome instanceof CasOutcome.Failed<?> failed) {
+                latencies.recordFailure(failed.failure());
+            } else if (outcome instanceof CountOutcome.Failed failed) {
+                latencies.recordFailure(failed.failure());
+            } else if (outcome instanceof KeysOutcome.Failed failed) {
+                latencies.recordFailure(failed.failure());
+            }
+            if (caller == null) {
+                callback.accept(outcome);
+            } else {
+                caller.execute(() -> callback.accept(outcome));
+            }
+        });
     }
 
     /** Runs a step of a request on this shard's event loop, and records how long it is queued there. Thread-safe. */

@@ -188,11 +188,19 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
         private record PostponedRun(TypedValue input, Update<Object> step) {}
 
-        OneKey(AtomicExecutor operation, AtomicRequest.OneKey<R> request, Consumer<CasOutcome<R>> callback) {
-            super(operation, request.level(), request.sinceNanos(), request.deadlineNanos(), callback);
-            this.key = request.key();
-            this.origin = request.origin();
-            this.function = (UpdateFunction<Object>) request.function();
+        OneKey(
+                AtomicExecutor operation,
+                Key key,
+                Consistency level,
+                long sinceNanos,
+                long deadlineNanos,
+                @Nullable IdempotencyKey origin,
+                UpdateFunction<R> function,
+                Consumer<CasOutcome<R>> callback) {
+            super(operation, level, sinceNanos, deadlineNanos, callback);
+            this.key = key;
+            this.origin = origin;
+            this.function = (UpdateFunction<Object>) function;
         }
 
         @Override
@@ -448,12 +456,9 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
 
         /** Passes the writes to the view, once the pages that must precede them are durable. */
         private CompletableFuture<Object> commit(TransactionView view, TransactionRun run, Object result) {
-            List<Key> written = run.writtenKeys();
             Map<Key, Cell> admitted = Map.of();
             Object committed = result;
-            if (written.stream()
-                    .anyMatch(key -> run.written(key) instanceof Cell.Live live
-                            && live.value().isPaged())) {
+            if (run.hasPagedWrite()) {
                 RootAdmission.Change change = admission().newChange(true);
                 admitted = change.admitAll(run);
                 if (!change.isReady()) {
@@ -461,7 +466,7 @@ abstract sealed class AtomicAttempt<R> implements Consumer<CasOutcome<Object>>, 
                 }
                 committed = new WithPages(result, change.unflushed());
             }
-            for (Key key : written) {
+            for (Key key : run.writtenKeys()) {
                 view.put(key, Objects.requireNonNull(run.written(key)));
                 if (!run.keepsTags(key)) {
                     view.dropTags(key);

@@ -172,9 +172,7 @@ public final class AtomicExecutor implements PageSource {
             Consumer<CasOutcome<R>> callback) {
         changeLevel = level;
         changeDeadlineNanos = deadlineNanos;
-        AtomicRequest.OneKey<R> request =
-                new AtomicRequest.OneKey<>(key, level, sinceNanos, deadlineNanos, origin, function);
-        new AtomicAttempt.OneKey<>(this, request, callback).submit();
+        new AtomicAttempt.OneKey<>(this, key, level, sinceNanos, deadlineNanos, origin, function, callback).submit();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.murmur.datatypes.page;
 
+import com.google.common.collect.Iterables;
 import io.murmur.cluster.atomic.TransactionFunction;
 import io.murmur.datatypes.tree.MissingPages;
 import io.murmur.model.Cell;
@@ -168,13 +169,20 @@ public final class TransactionRun {
 
     /** Returns the keys that this run has written. */
     public List<Key> writtenKeys() {
-        List<Key> keys = new ArrayList<>();
+        List<Key> keys = new ArrayList<>(used.size());
         used.forEach((key, usage) -> {
             if (usage.written != null) {
                 keys.add(key);
             }
         });
         return keys;
+    }
+
+    /** Returns whether this run has written the root of a paged value. */
+    boolean hasPagedWrite() {
+        return Iterables.any(
+                used.values(),
+                usage -> usage.written instanceof Cell.Live live && live.value().isPaged());
     }
 
     /** Undoes all writes. */

@@ -1,5 +1,6 @@
 package io.murmur.redis.keyspace;
 
+import com.google.common.collect.Iterables;
 import io.murmur.datatypes.page.AtomicExecutor;
 import io.murmur.datatypes.page.RunResult;
 import io.murmur.datatypes.page.TransactionRun;
@@ -20,7 +21,6 @@ import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.Levels;
 import io.murmur.redis.session.TrackingState;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +54,7 @@ final class StagedCall<R>
     private final boolean isTracking;
     private final AtomicExecutor operation;
     private final List<Key> declaredKeys;
+    private final Set<Key> expectedKeys;
     private final Keyspace.TransactionBody<R> work;
     private final ScriptPlacement scripts = new ScriptPlacement();
     private final long startMillis;
@@ -72,7 +73,14 @@ final class StagedCall<R>
         this.startMillis = keyspace.wallMillis();
         this.operation = keyspace.newOperation(call);
         this.declaredKeys = declaredKeys;
+        this.expectedKeys = LinkedHashSet.newLinkedHashSet(declaredKeys.size());
         this.work = work;
+        expectedKeys.addAll(work.watchedKeys());
+        for (int index = 0; index < declaredKeys.size(); index++) {
+            if (work.isLikelyToNeed(index)) {
+                expectedKeys.add(declaredKeys.get(index));
+            }
+        }
         operation.runFor(this);
     }
 
@@ -82,13 +90,7 @@ final class StagedCall<R>
 
     /** Returns the distinct keys to lock before the first run. */
     List<Key> expectedKeys() {
-        Set<Key> keys = new LinkedHashSet<>(work.watchedKeys());
-        for (int index = 0; index < declaredKeys.size(); index++) {
-            if (work.isLikelyToNeed(index)) {
-                keys.add(declaredKeys.get(index));
-            }
-        }
-        return List.copyOf(keys);
+        return List.copyOf(expectedKeys);
     }
 
     @Override
@@ -96,7 +98,7 @@ final class StagedCall<R>
         StagedKeyspace staged = new StagedKeyspace(run, this, startMillis, seed, keyspace.notifier());
         try {
             R result = staged.run(work);
-            if (!new HashSet<>(declaredKeys).containsAll(run.keys())) {
+            if (Iterables.any(run.keys(), key -> !expectedKeys.contains(key) && !declaredKeys.contains(key))) {
                 work.onUndeclaredKey();
             }
             Map<Key, Version> versions = committedVersions(run);

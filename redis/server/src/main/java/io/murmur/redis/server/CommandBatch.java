@@ -1,6 +1,7 @@
 package io.murmur.redis.server;
 
 import io.murmur.cluster.Requester;
+import io.murmur.datatypes.collection.BinaryString;
 import io.murmur.redis.keyspace.Keyspace;
 import io.murmur.redis.keyspace.StagedKeyspace;
 import io.murmur.redis.monitor.RequestTimer;
@@ -12,7 +13,6 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.CommandCall;
 import io.murmur.redis.session.MemoryWait;
 import io.murmur.redis.session.ResolvedCommand;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -158,7 +158,7 @@ final class CommandBatch {
                 complete(List.of(reply));
             }
         });
-        call.runStep(() -> member.command().handler().run(call));
+        call.run(member.command().handler());
     }
 
     /** Sends the replies of the first commands, and continues with the others. */
@@ -188,12 +188,12 @@ final class CommandBatch {
         }
 
         void start() {
-            Set<ByteBuffer> keys = new HashSet<>();
+            Set<BinaryString> keys = new HashSet<>();
             for (Member member : candidates) {
-                member.command().keyArguments().forEach(key -> keys.add(ByteBuffer.wrap(key)));
+                member.command().keyArguments().forEach(key -> keys.add(new BinaryString(key)));
             }
-            call.runStep(() ->
-                    keyspace.transact(call, keys.stream().map(ByteBuffer::array).toList(), this, this::onCommit));
+            call.runStep(() -> keyspace.transact(
+                    call, keys.stream().map(BinaryString::bytes).toList(), this, this::onCommit));
         }
 
         @Override

@@ -49,6 +49,7 @@ public final class InMemoryKeyspace implements Keyspace {
     private final ColdPages pageStore = new ColdPages();
     private int initialKeyCount;
     private int dryRuns;
+    private final Set<String> transactionReads = new TreeSet<>();
     private int workerRuns;
     private int concurrentReads;
     private int maxConcurrentReads;
@@ -106,6 +107,11 @@ public final class InMemoryKeyspace implements Keyspace {
     /** Returns the number of runs that were discarded because they used keys that were not locked. */
     public int dryRuns() {
         return dryRuns;
+    }
+
+    /** Returns the keys whose previous values any transaction has read. */
+    public Set<String> transactionReads() {
+        return transactionReads;
     }
 
     /** Returns the number of runs that have asked for a worker thread. */
@@ -270,7 +276,13 @@ public final class InMemoryKeyspace implements Keyspace {
     private <R> R commit(
             Set<Key> locked, TransactionBody<R> work, Environment environment, long seed, boolean isOnWorker) {
         TransactionRun run = new TransactionRun(
-                key -> Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis), key -> true, wallMillis, isOnWorker);
+                key -> {
+                    transactionReads.add(name(key.bytes()));
+                    return Cell.valueOrTombstone(liveCell(key.bytes()), wallMillis);
+                },
+                key -> true,
+                wallMillis,
+                isOnWorker);
         StagedKeyspace staged =
                 new StagedKeyspace(run, environment, wallMillis, seed, new KeyspaceNotifier(message -> {}));
         R result;

@@ -1,5 +1,6 @@
 package io.murmur.redis.command.connection;
 
+import com.google.common.collect.Lists;
 import io.murmur.cluster.atomic.KeySnapshot;
 import io.murmur.cluster.atomic.UpdateFunction;
 import io.murmur.cluster.atomic.UpdateFunction.Update;
@@ -233,11 +234,14 @@ public final class TransactionCommands implements CommandGroup {
 
         private void runTransaction(Part part, long startNanos) {
             // A command that was queued with MURMUR WITH must not lose its request for SERIAL.
-            Levels levels = part.indexes.stream()
-                    .map(index -> commands.get(index).levels())
-                    .filter(Levels::requiresSerial)
-                    .findAny()
-                    .orElse(call.levels());
+            List<ResolvedCommand> included = Lists.transform(part.indexes, commands::get);
+            Levels levels = call.levels();
+            for (ResolvedCommand command : included) {
+                if (command.levels().requiresSerial()) {
+                    levels = command.levels();
+                    break;
+                }
+            }
             CommandCall partCall = call.child(part.cache, levels, failed -> {
                 if (MemoryWait.shouldRetry(call.session(), failed, startNanos)) {
                     // A connection that holds memory while it waits could block the one that it waits for.
@@ -251,8 +255,8 @@ public final class TransactionCommands implements CommandGroup {
                     onFailure(part, failed);
                 }
             });
-            partCall.runStep(() -> keyspace.transact(
-                    partCall, part.keys, new Body(commands(part), watched, call.session()), results -> {
+            partCall.runStep(() ->
+                    keyspace.transact(partCall, part.keys, new Body(included, watched, call.session()), results -> {
                         if (results.isEmpty()) {
                             call.reply(Reply.NIL_ARRAY);
                             return;
@@ -272,10 +276,6 @@ public final class TransactionCommands implements CommandGroup {
                 part.indexes.forEach(index -> replies[index] = error);
                 next();
             }
-        }
-
-        private List<ResolvedCommand> commands(Part part) {
-            return part.indexes.stream().map(commands::get).toList();
         }
     }
 

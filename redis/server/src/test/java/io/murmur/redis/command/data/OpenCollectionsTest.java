@@ -98,6 +98,15 @@ final class OpenCollectionsTest {
         }
     }
 
+    @Test
+    void transactionDoesNotReadKeysThatItOnlyOverwrites() {
+        line.execute("MSET a 0 b 0 c 0 d 0 e 0 f 0");
+
+        transaction(List.of("MSET a 1 b 2", "SET c 3", "SET d 4 PX 1000", "SETEX e 10 5", "GET a", "SET f 6 XX"));
+
+        assertThat(line.keyspace.transactionReads()).containsExactly("f");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void commandThatFailsMidwayHasNoEffect(boolean isLast) {
