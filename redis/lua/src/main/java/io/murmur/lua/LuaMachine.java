@@ -79,6 +79,10 @@ public final class LuaMachine {
     }
 
     private final Memory memory;
+
+    /** The arguments of {@link #apply}. A compiled function reads only as many as it declares, before it runs. */
+    private final long[] operands = new long[3];
+
     private final List<Function> functions = new ArrayList<>();
     private final Unwinding unwinding = new Unwinding();
     private final ExportFunction protectedCall;
@@ -217,14 +221,22 @@ public final class LuaMachine {
 
     // ---- the stack
 
+    /** Calls a function of Lua's C API on the running state, with 0 for each argument that it does not have. */
+    private long[] apply(ExportFunction function, long first, long second) {
+        operands[0] = state;
+        operands[1] = first;
+        operands[2] = second;
+        return function.apply(operands);
+    }
+
     /** Returns the number of values on the stack. */
     public int size() {
-        return (int) getTop.apply(state)[0];
+        return (int) apply(getTop, 0, 0)[0];
     }
 
     /** Truncates the stack to the given number of values. */
     public void setTop(int values) {
-        setTop.apply(state, values);
+        apply(setTop, values, 0);
     }
 
     /** Pops the given number of values off the stack. */
@@ -233,40 +245,40 @@ public final class LuaMachine {
     }
 
     public Type type(int index) {
-        return TYPES[(int) typeOf.apply(state, index)[0]];
+        return TYPES[(int) apply(typeOf, index, 0)[0]];
     }
 
     /** Returns the number at a stack index, or 0 if the value is not numeric. */
     public double number(int index) {
-        return Double.longBitsToDouble(toNumber.apply(state, index)[0]);
+        return Double.longBitsToDouble(apply(toNumber, index, 0)[0]);
     }
 
     /** Returns whether the value at a stack index is neither {@code nil} nor {@code false}. */
     public boolean isTrue(int index) {
-        return toBoolean.apply(state, index)[0] != 0;
+        return apply(toBoolean, index, 0)[0] != 0;
     }
 
     /** Returns the string at a stack index, converting a number in place. Returns null for other types. */
     public byte @Nullable [] text(int index) {
-        int text = (int) toText.apply(state, index, length)[0];
+        int text = (int) apply(toText, index, length)[0];
         return text == 0 ? null : memory.readBytes(text, memory.readInt(length));
     }
 
     /** Pushes the value at a stack index again. */
     public void pushCopy(int index) {
-        pushValue.apply(state, index);
+        apply(pushValue, index, 0);
     }
 
     public void pushNil() {
-        pushNil.apply(state);
+        apply(pushNil, 0, 0);
     }
 
     public void push(boolean value) {
-        pushBoolean.apply(state, value ? 1 : 0);
+        apply(pushBoolean, value ? 1 : 0, 0);
     }
 
     public void push(double value) {
-        pushNumber.apply(state, Double.doubleToRawLongBits(value));
+        apply(pushNumber, Double.doubleToRawLongBits(value), 0);
     }
 
     /**
@@ -277,11 +289,11 @@ public final class LuaMachine {
     public void push(byte[] text) {
         if (text.length <= BUFFER_BYTES) {
             memory.write(buffer, text, 0, text.length);
-            pushText.apply(state, buffer, text.length);
+            apply(pushText, buffer, text.length);
             return;
         }
         int copy = copy(text);
-        pushText.apply(state, copy, text.length);
+        apply(pushText, copy, text.length);
         free.apply(copy);
     }
 
@@ -292,7 +304,7 @@ public final class LuaMachine {
     /** Pushes a function that calls the host. */
     public void push(Function function) {
         functions.add(function);
-        pushFunction.apply(state, functions.size() - 1);
+        apply(pushFunction, functions.size() - 1, 0);
     }
 
     private int copy(byte[] bytes) {
@@ -309,32 +321,32 @@ public final class LuaMachine {
 
     /** Pushes a new table with the given initial array capacity. */
     public void pushTable(int values) {
-        createTable.apply(state, values, 0);
+        apply(createTable, values, 0);
     }
 
     /** Returns the array length of the table at a stack index. */
     public int length(int table) {
-        return (int) objectLength.apply(state, table)[0];
+        return (int) apply(objectLength, table, 0)[0];
     }
 
     /** Pushes {@code table[index]}. */
     public void get(int table, int index) {
-        rawGetIndex.apply(state, table, index);
+        apply(rawGetIndex, table, index);
     }
 
     /** Pops a value and stores it in {@code table[index]}. */
     public void set(int table, int index) {
-        rawSetIndex.apply(state, table, index);
+        apply(rawSetIndex, table, index);
     }
 
     /** Pops a key and pushes {@code table[key]}. */
     public void get(int table) {
-        rawGet.apply(state, table);
+        apply(rawGet, table, 0);
     }
 
     /** Pops a value and then a key, and stores the value in {@code table[key]}. */
     public void set(int table) {
-        rawSet.apply(state, table);
+        apply(rawSet, table, 0);
     }
 
     /** Pushes {@code table[name]}. */
@@ -346,7 +358,7 @@ public final class LuaMachine {
     /** Pops a value and stores it in {@code table[name]}. */
     public void set(int table, String name) {
         push(name);
-        insert.apply(state, -2);
+        apply(insert, -2, 0);
         set(table < 0 && table > GLOBALS ? table - 1 : table);
     }
 
@@ -356,12 +368,12 @@ public final class LuaMachine {
      * @return false, without pushing anything, if there are no more entries
      */
     public boolean next(int table) {
-        return nextEntry.apply(state, table)[0] != 0;
+        return apply(nextEntry, table, 0)[0] != 0;
     }
 
     /** Makes a table read-only or writable, for both scripts and the host. */
     public void protect(int table, boolean isProtected) {
-        setReadOnly.apply(state, table, isProtected ? 1 : 0);
+        apply(setReadOnly, table, isProtected ? 1 : 0);
     }
 
     // ---- running
@@ -441,6 +453,6 @@ public final class LuaMachine {
 
     /** Returns the size of the Lua heap in bytes, including garbage. */
     public int bytes() {
-        return (int) gc.apply(state, 3, 0)[0] * 1024;
+        return (int) apply(gc, 3, 0)[0] * 1024;
     }
 }

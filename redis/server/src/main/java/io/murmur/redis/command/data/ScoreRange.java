@@ -39,11 +39,11 @@ final class ScoreRange {
     }
 
     private static @Nullable Double parse(String text, boolean checksRange) {
-        if (INFINITY.matcher(text).matches()) {
-            return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
-        }
         Matcher parts = NUMBER.matcher(text);
         boolean isDecimal = parts.matches();
+        if (!isDecimal && parts.usePattern(INFINITY).matches()) {
+            return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
+        }
         if (!isDecimal && !parts.usePattern(HEXADECIMAL).matches()) {
             return null;
         }
