@@ -620,6 +620,13 @@ class RingChangeTest {
         assertThat(bench.pendingTimers()).isZero();
     }
 
+    private static void proposeIncrement(ShardTestBench bench) {
+        bench.submit(new ClientRequest.AtomicUpdate(
+                1, 1, bench.inFiveSeconds(), ShardTestBench.KEY, new AtomicOperation.Increment(1, 0)));
+        bench.promise(SECOND, null);
+        bench.rejectAsStale(THIRD, JOINT.epoch());
+    }
+
     @Test
     void rejectedRequestIsReroutedWheneverTheNewRingIsPublished() {
         Map<String, Consumer<ShardTestBench>> requests = Map.of(
@@ -637,13 +644,9 @@ class RingChangeTest {
                 "write",
                 it -> it.warmUp().put("value", Consistency.ALL),
                 "atomic operation",
-                it -> {
-                    it.withoutNearReplica()
-                            .submit(new ClientRequest.AtomicUpdate(
-                                    1, 1, it.inFiveSeconds(), ShardTestBench.KEY, new AtomicOperation.Increment(1, 0)));
-                    it.respond(SECOND, null);
-                    it.rejectAsStale(THIRD, JOINT.epoch());
-                });
+                RingChangeTest::proposeIncrement,
+                "atomic operation in two phases",
+                it -> proposeIncrement(it.withoutNearReplica()));
         requests.forEach((name, start) -> {
             for (int reads = 0; reads < 10; reads++) {
                 ShardTestBench behind = new ShardTestBench(BEFORE);

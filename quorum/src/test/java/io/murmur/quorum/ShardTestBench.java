@@ -376,6 +376,11 @@ public class ShardTestBench {
         return this;
     }
 
+    /** Returns this fixture, {@link #withoutNearReplica} if {@code isUsed} is false. */
+    public ShardTestBench withNearReplica(boolean isUsed) {
+        return isUsed ? this : withoutNearReplica();
+    }
+
     private void send(NodeId to, Message message) {
         if (message instanceof StoreWrites batch) {
             batches.add(new Sent(to, batch));
@@ -543,9 +548,32 @@ public class ShardTestBench {
     /** Lets replicas without a cell promise the ballot, if a write is in its prepare phase. */
     public void promiseIfAsked(NodeId... replicas) {
         for (NodeId replica : replicas) {
-            if (lastTo(replica, PeerRequest.class) instanceof PeerRequest.Prepare) {
-                respond(replica, null);
+            respondIfPreparing(replica, null);
+        }
+    }
+
+    /**
+     * Lets a peer that holds {@code held} take part in the first phase of an atomic operation, on either path. If the
+     * coordinator has relied on its near replica and the peer has a newer cell, both phases follow.
+     */
+    public void promise(NodeId from, @Nullable Cell held) {
+        PeerRequest request = lastTo(from, PeerRequest.class);
+        if (request instanceof PeerRequest.Accept accept) {
+            Digest basis = Objects.requireNonNull(accept.basis(), "the proposal is not conditional");
+            if (held == null || held.equals(accept.cell()) || !held.version().isAfter(basis.version())) {
+                return;
             }
+            List.of(SECOND, THIRD).forEach(peer -> preempt(peer, held.version()));
+            advance(Duration.ofMillis(10));
+        } else if (request instanceof PeerRequest.ReadDigest) {
+            respond(from, held);
+        }
+        respondIfPreparing(from, held);
+    }
+
+    private void respondIfPreparing(NodeId from, @Nullable Cell held) {
+        if (lastTo(from, PeerRequest.class) instanceof PeerRequest.Prepare) {
+            respond(from, held);
         }
     }
 

@@ -34,15 +34,22 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plants each cause of slowness, and finds its time in the matching part of the request's times. */
+@ParameterizedClass(name = "near replica: {0}")
+@ValueSource(booleans = {true, false})
 class WaitsTest {
 
-    private ShardTestBench bench = new ShardTestBench().warmUp().withoutNearReplica();
+    private ShardTestBench bench;
+
+    WaitsTest(boolean usesNearReplica) {
+        bench = new ShardTestBench().warmUp().withNearReplica(usesNearReplica);
+    }
 
     private void advance(int millis) {
         bench.advance(Duration.ofMillis(millis));
@@ -164,7 +171,7 @@ class WaitsTest {
         WaitTotals timer = increment();
         advance(5);
         PeerReply rejection = new PeerReply.BallotRejected(
-                bench.lastTo(SECOND, PeerRequest.Prepare.class).id(), 1, version(WALL_MILLIS + 100, THIRD));
+                bench.lastTo(SECOND, PeerRequest.class).id(), 1, version(WALL_MILLIS + 100, THIRD));
         bench.receive(SECOND, rejection);
         bench.receive(THIRD, rejection);
         advance(30);
@@ -179,7 +186,7 @@ class WaitsTest {
     @Test
     void operationsBehindEarlierOneAreQueuedAndThenShareTheirRound() {
         WaitTotals first = increment();
-        bench.respond(SECOND, null);
+        bench.promise(SECOND, null);
         advance(1);
         WaitTotals second = increment();
         WaitTotals third = increment();
@@ -189,7 +196,7 @@ class WaitsTest {
         assertThat(parts(first)).isEqualTo("queue 0, conflict 0, disk 0, replica 31");
         // The next round may first wait briefly for the client of the first operation.
         advance(40);
-        bench.respond(SECOND, bench.storage.held.get(KEY));
+        bench.promise(SECOND, bench.storage.held.get(KEY));
         accept();
 
         assertThat(bench.replies).hasSize(3);

@@ -49,15 +49,27 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the coordinator's side of atomic operations. The local node is the first of three replicas. */
+/**
+ * Tests the coordinator's side of atomic operations. The local node is the first of three replicas. Each test runs with
+ * and without the near replica, unless it depends on a first round that has both phases.
+ */
+@ParameterizedClass(name = "near replica: {0}")
+@ValueSource(booleans = {true, false})
 class CasProposerTest {
 
     private final List<CasOutcome<String>> outcomes = new ArrayList<>();
-    private ShardTestBench bench = new ShardTestBench().withoutNearReplica();
+    private final boolean usesNearReplica;
+    private ShardTestBench bench;
+
+    CasProposerTest(boolean usesNearReplica) {
+        this.usesNearReplica = usesNearReplica;
+        bench = new ShardTestBench().withNearReplica(usesNearReplica);
+    }
 
     /** Appends to the value atomically. The operation's result is the previous value. */
     private void append(String letters) {
@@ -71,6 +83,7 @@ class CasProposerTest {
 
     private void change(UpdateFunction<String> change) {
         bench.shard.update(KEY, bench.inFiveSeconds(), change, outcomes::add);
+        bench.advance(Duration.ZERO);
     }
 
     private static String text(Cell.@Nullable Live cell) {
@@ -86,7 +99,7 @@ class CasProposerTest {
     }
 
     private void promise(NodeId replica, @Nullable Cell held) {
-        bench.receive(replica, new PeerReply.Promised(prepare(replica).id(), 1, held, true, List.of()));
+        bench.promise(replica, held);
     }
 
     private void accepts(NodeId replica) {
@@ -154,6 +167,7 @@ class CasProposerTest {
 
     @Test
     void waitsLongerForPromisesWithLargeCell() {
+        bench.withoutNearReplica();
         Cell large = live(WALL_MILLIS - 9, "x".repeat(4 << 20));
         bench.storage.held.put(KEY, large);
         append("y");
@@ -179,6 +193,7 @@ class CasProposerTest {
 
     @Test
     void ignoresPromisesAfterStallPastDeadline() {
+        bench.withoutNearReplica();
         append("b");
         bench.freeze(Duration.ofSeconds(15));
 
@@ -192,20 +207,21 @@ class CasProposerTest {
     }
 
     /** Appends like a Redis client: with a long deadline and no operation id to deduplicate retries. */
-    private void appendWithLongDeadline(String letters) {
+    private void appendWithLongDeadline(String letters, boolean isNearReplicaUsed) {
         bench = new ShardTestBench(Layouts.ring(3), settings -> settings.withTimeouts(Duration.ofSeconds(20)))
-                .withoutNearReplica();
+                .withNearReplica(isNearReplicaUsed);
         bench.shard.update(
                 KEY,
                 bench.nanos() + Duration.ofSeconds(20).toNanos(),
                 (current, now) -> new UpdateFunction.Update.Put<>(
                         TypedValue.string(bytes(text(current) + letters)), Cell.NEVER, text(current)),
                 outcomes::add);
+        bench.advance(Duration.ZERO);
     }
 
     @Test
     void doesNotApplyOperationWithoutIdAfterClientMayHaveRetried() {
-        appendWithLongDeadline("b");
+        appendWithLongDeadline("b", false);
         bench.freeze(Duration.ofSeconds(2));
 
         promise(SECOND, null);
@@ -216,7 +232,7 @@ class CasProposerTest {
 
     @Test
     void reportsSuccessOfInDoubtOperationAfterStall() {
-        appendWithLongDeadline("b");
+        appendWithLongDeadline("b", usesNearReplica);
         promise(SECOND, null);
         Cell written = accept(SECOND).cell();
         bench.freeze(Duration.ofSeconds(15));
@@ -231,7 +247,7 @@ class CasProposerTest {
     /** Until then, another proposer could find the cell on one replica and build on it. */
     @Test
     void reportsNoEffectOnlyAfterProposalIsSuperseded() {
-        appendWithLongDeadline("b");
+        appendWithLongDeadline("b", false);
         bench.storage.held.put(KEY, live(WALL_MILLIS - 9, "a"));
         promise(SECOND, live(WALL_MILLIS - 9, "a"));
         bench.freeze(Duration.ofSeconds(15));
@@ -260,6 +276,7 @@ class CasProposerTest {
 
     @Test
     void readArrivingAfterPrepareWaitsForNextRound() {
+        bench.withoutNearReplica();
         Cell previous = live(WALL_MILLIS - 9, "a");
         bench.storage.held.put(KEY, previous);
         readAtomically();
@@ -278,6 +295,7 @@ class CasProposerTest {
 
     /** Proposes a batch that is large enough to delay the next round, and returns the reply that completes it. */
     private PeerReply proposeLargeBatch(Duration roundTrip) {
+        bench.withoutNearReplica();
         List.of("a", "b", "c", "d").forEach(this::append);
         promise(SECOND, null);
         PeerReply accepted = new PeerReply.Accepted(accept(SECOND).id(), 1);
@@ -328,6 +346,7 @@ class CasProposerTest {
 
     @Test
     void thirdConsecutiveOperationSkipsPrepare() {
+        bench.withoutNearReplica();
         append("a");
         promise(SECOND, null);
         assertThat(accept(SECOND).next()).isNull();
@@ -351,6 +370,7 @@ class CasProposerTest {
 
     @Test
     void preparesAgainWhenPreparedBallotIsPreempted() {
+        bench.withoutNearReplica();
         append("a");
         promise(SECOND, null);
         accepts(SECOND);
@@ -372,6 +392,7 @@ class CasProposerTest {
 
     @Test
     void localPlainWriteDropsPreparedBallot() {
+        bench.withoutNearReplica();
         append("a");
         promise(SECOND, null);
         accepts(SECOND);
@@ -393,6 +414,7 @@ class CasProposerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void clearDropsPreparedBallots(boolean isByThisNode) {
+        bench.withoutNearReplica();
         append("a");
         promise(SECOND, null);
         accepts(SECOND);
@@ -430,6 +452,7 @@ class CasProposerTest {
 
     @Test
     void reusesBallotOfReadOnlyOperation() {
+        bench.withoutNearReplica();
         Cell cell = live(WALL_MILLIS - 9, "a");
         bench.storage.held.put(KEY, cell);
         readAtomically();
@@ -496,6 +519,7 @@ class CasProposerTest {
 
     @Test
     void batchesQueuedOperationsInOrder() {
+        bench.withoutNearReplica();
         append("a");
         append("b");
         readAtomically();
@@ -530,8 +554,8 @@ class CasProposerTest {
     void retriesWithHigherBallotWhenPreempted() {
         Version greater = version(WALL_MILLIS + 60, THIRD);
         append("a");
-        preempt(SECOND, prepare(SECOND).id(), greater);
-        preempt(THIRD, prepare(THIRD).id(), greater);
+        bench.preempt(SECOND, greater);
+        bench.preempt(THIRD, greater);
         bench.advance(Duration.ofMillis(2));
 
         assertThat(prepare(SECOND).ballot()).isGreaterThan(greater);
@@ -549,6 +573,7 @@ class CasProposerTest {
 
     @Test
     void prepareTimeoutHasNoEffect() {
+        bench.withoutNearReplica();
         append("a");
         bench.advance(Duration.ofSeconds(2));
 
@@ -607,7 +632,7 @@ class CasProposerTest {
         bench = new ShardTestBench(
                         Layouts.ring(3),
                         settings -> ShardTestBench.withBounds(settings, new Limits(100, 3), 100, 1_000))
-                .withoutNearReplica();
+                .withNearReplica(usesNearReplica);
         append("abcd");
         promise(SECOND, null);
 
@@ -618,6 +643,7 @@ class CasProposerTest {
 
     @Test
     void throwingCallbackDoesNotAffectOtherOperations() {
+        bench.withoutNearReplica();
         append("a");
         UpdateFunction<String> keep = (current, now) -> new UpdateFunction.Update.Keep<>(text(current));
         bench.shard.update(KEY, bench.inFiveSeconds(), keep, outcome -> {
@@ -626,7 +652,6 @@ class CasProposerTest {
         readAtomically();
         promise(SECOND, null);
         accepts(SECOND);
-        promise(SECOND, bench.storage.held.get(KEY));
 
         assertThat(done(1).result()).isEqualTo("a");
         readAtomically();
@@ -674,6 +699,7 @@ class CasProposerTest {
 
     /** Lets only the local replica accept an append, overwrites it, and returns the proposed cell's id. */
     private CellId overwriteProposal(@Nullable IdempotencyKey origin) {
+        bench.withoutNearReplica();
         append("a");
         return overwriteQueuedProposal(origin);
     }
@@ -740,6 +766,7 @@ class CasProposerTest {
 
     @Test
     void transactionStepWithAnUnknownOutcomeIsAppliedAgain() {
+        bench.withoutNearReplica();
         TransactionStep<String> step = (current, now) ->
                 new UpdateFunction.Update.Put<>(TypedValue.string(bytes("decided")), Cell.NEVER, text(current));
         change(step);
@@ -800,6 +827,7 @@ class CasProposerTest {
 
     @Test
     void lastPairOfReplicasSendsNoProposalThatTheLocalOneWouldReject() {
+        bench.withoutNearReplica();
         bench.dead.add(THIRD);
         append("a");
         receivePlainWrite(null);

@@ -375,23 +375,25 @@ class ClientOperationTest {
                         cell -> assertThat(cell.expiresAtMillis()).isEqualTo(WALL_MILLIS + 60_000));
     }
 
-    @Test
-    void doesNotUsePreparedBallotAfterPlainWrite() {
-        ShardTestBench three = new ShardTestBench(Layouts.ring(3)).withoutNearReplica();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void doesNotUsePreparedBallotAfterPlainWrite(boolean usesNearReplica) {
+        ShardTestBench three = new ShardTestBench(Layouts.ring(3)).withNearReplica(usesNearReplica);
         for (int change = 0; change < 2; change++) {
             increment(three);
-            three.respond(SECOND, null);
+            three.promise(SECOND, null);
             accept(three);
         }
-        assertThat(three.lastTo(SECOND, PeerRequest.Accept.class).next()).isNotNull();
+        Version prepared = three.lastTo(SECOND, PeerRequest.Accept.class).next();
+        assertThat(prepared).isNotNull();
         three.put("7", Consistency.TWO);
         three.acknowledge(SECOND);
 
         increment(three);
 
-        assertThat(three.lastTo(SECOND, PeerRequest.class)).isInstanceOf(PeerRequest.Prepare.class);
-        three.respond(SECOND, null);
+        three.promise(SECOND, null);
         accept(three);
+        assertThat(three.result(Changed.class).version()).isGreaterThan(prepared);
         assertThat(((Changed) three.result()).value()).isEqualTo(TypedValue.string(bytes("8")));
     }
 

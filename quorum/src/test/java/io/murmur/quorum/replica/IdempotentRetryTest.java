@@ -37,10 +37,14 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests, on replicas and coordinators, that a retried write or atomic operation takes effect at most once. */
+@ParameterizedClass(name = "near replica: {0}")
+@ValueSource(booleans = {true, false})
 class IdempotentRetryTest {
 
     /** Long enough after startup that the replica's write history is complete. */
@@ -48,10 +52,11 @@ class IdempotentRetryTest {
 
     private static final long CLIENT_ID = 7;
 
-    private final ShardTestBench bench = new ShardTestBench().withoutNearReplica();
+    private final ShardTestBench bench;
     private long lastId = 256;
 
-    IdempotentRetryTest() {
+    IdempotentRetryTest(boolean usesNearReplica) {
+        bench = new ShardTestBench().withNearReplica(usesNearReplica);
         bench.advance(Duration.ofSeconds(2));
     }
 
@@ -456,8 +461,8 @@ class IdempotentRetryTest {
 
     @Test
     void preparedBallotIsUsedOnlyWhileRecent() {
-        incrementInTwoPhases(version(NOW, SECOND));
-        incrementInTwoPhases(version(NOW + 1, SECOND));
+        completeIncrement(version(NOW, SECOND));
+        completeIncrement(version(NOW + 1, SECOND));
         increment(version(NOW + 2, SECOND), false);
         Accept ahead = bench.lastTo(SECOND, Accept.class);
         assertThat(ahead.cell())
@@ -468,13 +473,14 @@ class IdempotentRetryTest {
         Version late = version(NOW + 100, SECOND);
         increment(late, false);
 
-        assertThat(bench.lastTo(SECOND, Prepare.class).ballot().isAfter(late)).isTrue();
-        assertThat(bench.lastTo(SECOND, Accept.class)).isEqualTo(ahead);
+        bench.promise(SECOND, ahead.cell());
+        assertThat(bench.lastTo(SECOND, Accept.class).cell().version()).isGreaterThan(late);
     }
 
     /** The cell is recent enough to include the operation, and this replica does not know its ancestry. */
     @Test
     void operationDoesNotReuseReadOnlyBallotWithoutSearch() {
+        bench.withoutNearReplica();
         Cell.Live held =
                 new Cell.Live(version(NOW - 1, THIRD), Cell.NEVER, TypedValue.string(ShardTestBench.bytes("5")));
         bench.storage.held.put(KEY, held);
@@ -490,11 +496,9 @@ class IdempotentRetryTest {
         assertThat(bench.sentTo(SECOND, Accept.class)).isEmpty();
     }
 
-    private void incrementInTwoPhases(Version operationId) {
+    private void completeIncrement(Version operationId) {
         increment(operationId, false);
-        Prepare prepare = bench.lastTo(SECOND, Prepare.class);
-        Cell held = bench.storage.held.get(KEY);
-        bench.receive(SECOND, new Promised(prepare.id(), 1, held, true, List.of()));
+        bench.promise(SECOND, bench.storage.held.get(KEY));
         bench.receive(
                 SECOND,
                 new PeerReply.Accepted(bench.lastTo(SECOND, Accept.class).id(), 1));
@@ -659,13 +663,14 @@ class IdempotentRetryTest {
         Version operationId = version(NOW + 400, SECOND);
         increment(operationId, false);
 
-        assertThat(bench.lastTo(SECOND, Prepare.class).ballot().isAfter(operationId))
-                .isTrue();
+        bench.promise(SECOND, null);
+        assertThat(bench.lastTo(SECOND, Accept.class).cell().version()).isGreaterThan(operationId);
     }
 
     /** The operation has had no duplicate check, and replicas would not search for it under such an old ballot. */
     @Test
     void operationArrivingAfterPrepareWaitsForNextBallot() {
+        bench.withoutNearReplica();
         increment(version(NOW, SECOND), false);
         Prepare first = bench.lastTo(SECOND, Prepare.class);
         Version late = version(NOW + 1, THIRD);

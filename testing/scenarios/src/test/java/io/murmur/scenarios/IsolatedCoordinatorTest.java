@@ -21,7 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that an isolated or late coordinator does not restamp a write that its client completes elsewhere. */
+/** Verifies that an isolated or late coordinator does not repeat a write that its client completes elsewhere. */
 class IsolatedCoordinatorTest {
 
     private static final NodeId FIRST = MEMBERS.get(0).id();
@@ -32,17 +32,23 @@ class IsolatedCoordinatorTest {
 
     @Test
     void overwrittenValueDoesNotReturn() {
-        assertThat(new Cluster().valueAfterCut()).isIn("latest", "unacknowledged");
+        assertThat(new Cluster(Mutant.NONE).valueAfterCut()).isIn("latest", "unacknowledged");
+    }
+
+    @Test
+    void mutantRestoresOverwrittenValue() {
+        assertThat(new Cluster(QuorumMutants.RESTAMP_ON_EVERY_RETRY).valueAfterCut())
+                .isEqualTo("overwritten");
     }
 
     @Test
     void writeThatWaitedForTheClockCheckIsNotAppliedAgain() {
-        assertThat(new Cluster().valueAfterClockCheck()).isEqualTo("latest");
+        assertThat(new Cluster(Mutant.NONE).valueAfterClockCheck()).isEqualTo("latest");
     }
 
     @Test
     void lateAttemptIsNotAppliedAgainWhileAReplicaIsDown() {
-        assertThat(new Cluster().valueAfterLateAttempt()).isEqualTo("latest");
+        assertThat(new Cluster(Mutant.NONE).valueAfterLateAttempt()).isEqualTo("latest");
     }
 
     private static final class Cluster {
@@ -50,14 +56,14 @@ class IsolatedCoordinatorTest {
         private final ThreeNodes nodes;
         private long lastId;
 
-        Cluster() {
-            nodes = ThreeNodes.start(Mutant.NONE, SimulationProfile.HINTS_ALONE, message -> {
+        Cluster(Mutant mutant) {
+            nodes = ThreeNodes.start(mutant, SimulationProfile.HINTS_ALONE, message -> {
                 ClientReply.One reply = (ClientReply.One) message;
                 results.put(reply.id(), reply.result());
             });
         }
 
-        /** The isolated node could restamp the write immediately, because it has a newer cell. */
+        /** The isolated node has already issued a ballot above the later write. */
         String valueAfterCut() {
             Runnable heal = nodes.world().cut(Set.of(ISOLATED), Set.of(FIRST, SECOND));
             put(ISOLATED, "unacknowledged", nodes.newOrigin(300));
@@ -71,7 +77,7 @@ class IsolatedCoordinatorTest {
             nodes.world().skew(ISOLATED, -300);
             Runnable heal = nodes.world().cut(Set.of(ISOLATED), Set.of(FIRST, SECOND));
             nodes.world().start(ISOLATED);
-            // This version makes the retry take a new one, which replicas report only to another possible retry.
+            // The retry must succeed although the key has a version above its id.
             put(FIRST, "earlier", nodes.newOrigin(100));
             assertThat(lastResult()).isInstanceOf(ClientReply.Written.class);
             return valueAfterRetry(heal);

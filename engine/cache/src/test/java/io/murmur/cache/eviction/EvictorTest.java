@@ -33,6 +33,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests eviction on node 1, which stores twice the size limit of a cache replicated on nodes 1, 2 and 3. */
 class EvictorTest {
@@ -280,7 +282,7 @@ class EvictorTest {
      * Evicts a value with a TTL while the second replica stores the given cell, and returns the cell that Paxos
      * proposes.
      */
-    private Cell proposedEvictionCell(UnaryOperator<Cell.Live> held) {
+    private Cell proposedEvictionCell(boolean usesNearReplica, UnaryOperator<Cell.Live> held) {
         CacheSettings cache = small().withSizeLimit(new CacheSizeLimit(1, Long.MAX_VALUE, CacheSizeLimit.Eviction.TTL));
         CacheBench other = new CacheBench(
                 Layouts.ring(3), settings -> QuorumSettings.of(Map.of("small", cache), ShardTestBench.SHARD));
@@ -290,17 +292,19 @@ class EvictorTest {
                 ShardTestBench.WALL_MILLIS + 60_000,
                 TypedValue.string(new byte[9]));
         other.storage.held.put(key, expiring);
-        other.withoutNearReplica();
+        other.withNearReplica(usesNearReplica);
         other.adopt(other.ring);
         other.advance(FIRST_CHECK);
-        other.respond(SECOND, held.apply(expiring));
+        other.promise(SECOND, held.apply(expiring));
         return other.lastTo(SECOND, PeerRequest.Accept.class).cell();
     }
 
-    @Test
-    void singleEvictionLeavesEvictionTombstoneUnlessKeyWasOverwritten() {
-        assertThat(proposedEvictionCell(same -> same)).matches(Cell::isEvictionTombstone);
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void singleEvictionLeavesEvictionTombstoneUnlessKeyWasOverwritten(boolean usesNearReplica) {
+        assertThat(proposedEvictionCell(usesNearReplica, same -> same)).matches(Cell::isEvictionTombstone);
         assertThat(proposedEvictionCell(
+                        usesNearReplica,
                         old -> new Cell.Live(old.version().later(1), Cell.NEVER, TypedValue.string(new byte[5]))))
                 .isInstanceOfSatisfying(
                         Cell.Live.class, kept -> assertThat(kept.bytes()).hasSize(5));
