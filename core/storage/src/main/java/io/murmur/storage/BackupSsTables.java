@@ -80,7 +80,7 @@ public final class BackupSsTables implements AutoCloseable {
 
     /** Visits all entries in key order, including tombstones and expired values. */
     public void forEach(EntryVisitor forEach) throws IOException, InterruptedException {
-        forEach(table -> table.iterateFrom(SsTableKey.startOf(0), true), forEach);
+        forEach(table -> table.iterateFrom(SsTableKey.startOf(0)), forEach);
     }
 
     /** Like {@link #forEach(EntryVisitor)}, for one cache. Seeks past the entries of other caches. */

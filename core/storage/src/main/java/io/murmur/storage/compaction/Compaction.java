@@ -62,7 +62,7 @@ final class Compaction {
         boolean isOpen = false;
         try {
             this.entries =
-                    new MergingIterator(inputs.stream().map(SsTable::readAll).toList());
+                    new MergingIterator(inputs.stream().map(SsTable::iterateAll).toList());
             isOpen = true;
         } finally {
             if (!isOpen) {

@@ -24,11 +24,11 @@ final class CacheIterator extends AbstractIterator<SsTable.LazyEntry> {
     private final SlotSet slots;
     private Iterator<SsTable.LazyEntry> entries;
 
-    CacheIterator(SsTable table, String cache, SlotSet slots, byte[] after) {
+    CacheIterator(SsTable table, String cache, SlotSet slots, byte[] from) {
         this.table = table;
         this.cache = cache;
         this.slots = slots;
-        this.entries = table.iterateFrom(after, false);
+        this.entries = table.iterateFrom(from);
     }
 
     @Override
@@ -44,8 +44,8 @@ final class CacheIterator extends AbstractIterator<SsTable.LazyEntry> {
                 break;
             }
             if (skipped == MAX_SKIPPED) {
-                entries = table.iterateFrom(SsTableKey.startOf(nextSlot, cache), true);
-                return new SsTable.LazyEntry(key, () -> new Cell.Tombstone(Version.ZERO));
+                entries = table.iterateFrom(SsTableKey.startOf(nextSlot, cache));
+                return new SsTable.LazyEntry(table, key, () -> new Cell.Tombstone(Version.ZERO));
             }
         }
         return endOfData();

@@ -56,12 +56,11 @@ final class LargeCells {
     }
 
     /** Reads the cell of a row. */
-    static Cell read(byte[] row, Store store) {
-        WireReader in = new WireReader(row);
-        if (!isSplit(row)) {
+    static Cell read(WireReader in, Store store) {
+        int flag = in.skipIf(COMPRESSED_MARKER) ? TypedValue.COMPRESSED_FLAG : 0;
+        if (flag == 0 && !in.skipIf(SPLIT_MARKER)) {
             return CellCodec.readStoredCell(in);
         }
-        int flag = in.readByte() == COMPRESSED_MARKER ? TypedValue.COMPRESSED_FLAG : 0;
         Cell.Live cell = (Cell.Live) CellCodec.readStoredCell(in);
         byte[] value = new byte[in.readCount(Limits.CELL_CEILING_BYTES)];
         for (int from = 0; from < value.length; from += PART_BYTES) {
@@ -70,15 +69,10 @@ final class LargeCells {
         return cell.withValue(CellCodec.storedValue(cell.value().kindCode() | flag, value));
     }
 
-    private static boolean isSplit(byte[] row) {
-        return row.length > 0 && (row[0] == SPLIT_MARKER || row[0] == COMPRESSED_MARKER);
-    }
-
     /** Reads the version of a row's cell, without loading a split value. */
-    static Version readVersion(byte[] row) {
-        WireReader in = new WireReader(row);
-        if (isSplit(row)) {
-            in.readByte();
+    static Version readVersion(WireReader in) {
+        if (!in.skipIf(COMPRESSED_MARKER)) {
+            in.skipIf(SPLIT_MARKER);
         }
         return CellCodec.readStoredCell(in).version();
     }

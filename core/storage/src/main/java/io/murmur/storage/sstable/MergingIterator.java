@@ -1,9 +1,10 @@
 package io.murmur.storage.sstable;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.PeekingIterator;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -17,13 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MergingIterator implements Iterator<KeyedCell> {
 
-    private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(head -> head.entry.key()));
+    /** The sources by their next key. Of those with the same key, the SSTable with the newest cells comes first. */
+    private final PriorityQueue<PeekingIterator<SsTable.LazyEntry>> heads =
+            new PriorityQueue<>((a, b) -> compare(a.peek(), b.peek()));
 
-    /** The next entry of an SSTable, and the iterator over its remaining entries. */
-    private record Head(SsTable.LazyEntry entry, Iterator<SsTable.LazyEntry> source) {}
-
-    public MergingIterator(List<SsTable> tables, byte[] from, boolean inclusive) {
-        this(tables.stream().map(table -> table.iterateFrom(from, inclusive)).toList());
+    public MergingIterator(List<SsTable> tables, byte[] from) {
+        this(tables.stream().map(table -> table.iterateFrom(from)).toList());
     }
 
     /**
@@ -32,27 +32,33 @@ public final class MergingIterator implements Iterator<KeyedCell> {
      * @param sources the entries of each SSTable, in key order
      */
     public MergingIterator(List<Iterator<SsTable.LazyEntry>> sources) {
-        sources.forEach(this::push);
+        sources.forEach(source -> push(Iterators.peekingIterator(source)));
     }
 
-    private void push(Iterator<SsTable.LazyEntry> source) {
+    private static int compare(SsTable.LazyEntry a, SsTable.LazyEntry b) {
+        int byKey = a.key().compareTo(b.key());
+        return byKey != 0 ? byKey : SsTable.NEWEST_FIRST.compare(a.table(), b.table());
+    }
+
+    private void push(PeekingIterator<SsTable.LazyEntry> source) {
         if (source.hasNext()) {
-            heads.add(new Head(source.next(), source));
+            heads.add(source);
         }
     }
 
     /** Returns the key of the next entry, or null when there is none. */
     @Nullable
     Key nextKey() {
-        Head head = heads.peek();
-        return head == null ? null : head.entry.key();
+        return heads.isEmpty() ? null : heads.element().peek().key();
     }
 
     /** Skips the next entry without loading its cell. */
     void skip() {
         Key key = nextKey();
         while (key != null && Objects.equals(key, nextKey())) {
-            push(heads.remove().source);
+            PeekingIterator<SsTable.LazyEntry> source = heads.remove();
+            source.next();
+            push(source);
         }
     }
 
@@ -69,9 +75,13 @@ public final class MergingIterator implements Iterator<KeyedCell> {
         }
         Cell merged = null;
         while (Objects.equals(key, nextKey())) {
-            Head head = heads.remove();
-            merged = Cell.merge(merged, head.entry.cell().get());
-            push(head.source);
+            PeekingIterator<SsTable.LazyEntry> source = heads.remove();
+            SsTable.LazyEntry entry = source.next();
+            if (merged == null
+                    || entry.table().hasTimestampAtLeast(merged.version().timestamp())) {
+                merged = Cell.merge(merged, entry.cell().get());
+            }
+            push(source);
         }
         return new KeyedCell(key, Objects.requireNonNull(merged));
     }

@@ -2,6 +2,8 @@ package io.murmur.storage.sstable;
 
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
+import io.murmur.protocol.wire.WireReader;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
@@ -14,6 +16,8 @@ final class RowLookup {
 
     private static final int SLOTS_PER_RANGE = 2;
 
+    private static final ThreadLocal<byte[]> BUFFER = ThreadLocal.withInitial(() -> new byte[32 << 10]);
+
     private final BTreeMap<byte[], byte[]> tree;
 
     /** For each range of slots, the deepest node that leads to all its keys, or 0 before its first lookup. */
@@ -23,30 +27,32 @@ final class RowLookup {
         this.tree = tree;
     }
 
-    BTreeMap<byte[], byte[]> tree() {
-        return tree;
+    /** Returns a new cursor, for an iteration. */
+    RowCursor cursor() {
+        return new RowCursor(tree, new byte[0]);
     }
 
-    /** Returns the row of a key, or null. Performs blocking I/O. */
-    byte @Nullable [] find(Key key) {
-        NodeSearch search = new NodeSearch(tree, SsTableKey.of(key));
-        long node = startNode(key.slot() / SLOTS_PER_RANGE);
-        while (node != NodeSearch.NO_NODE) {
-            node = search.visit(node);
-        }
-        return search.value();
+    /** Returns the row of a key, which is valid until this thread's next lookup, or null. Performs blocking I/O. */
+    @Nullable
+    WireReader find(Key key) throws IOException {
+        byte[] encoded = SsTableKey.of(key);
+        RowCursor cursor = new RowCursor(tree, BUFFER.get());
+        boolean isFound =
+                cursor.seek(startNode(key.slot() / SLOTS_PER_RANGE), encoded) && cursor.compareKey(encoded) == 0;
+        return isFound ? cursor.value() : null;
     }
 
-    private long startNode(int range) {
+    private long startNode(int range) throws IOException {
         long node = startNodes.get(range);
         if (node == 0) {
-            NodeSearch start = new NodeSearch(tree, SsTableKey.startOf(range * SLOTS_PER_RANGE));
-            NodeSearch end = new NodeSearch(tree, SsTableKey.startOf((range + 1) * SLOTS_PER_RANGE));
-            long next = start.root();
+            RowCursor cursor = new RowCursor(tree, BUFFER.get());
+            byte[] start = SsTableKey.startOf(range * SLOTS_PER_RANGE);
+            byte[] end = SsTableKey.startOf((range + 1) * SLOTS_PER_RANGE);
+            long next = cursor.root();
             do {
                 node = next;
-                next = start.visit(node);
-            } while (next != NodeSearch.NO_NODE && next == end.visit(node));
+                next = cursor.visit(node, start);
+            } while (next != RowCursor.NO_NODE && next == cursor.visit(node, end));
             startNodes.set(range, node);
         }
         return node;

@@ -1,6 +1,6 @@
 package io.murmur.storage.sstable;
 
-import com.google.common.collect.Iterators;
+import com.google.common.collect.AbstractIterator;
 import io.murmur.cluster.Disk;
 import io.murmur.model.CacheRange;
 import io.murmur.model.Cell;
@@ -9,21 +9,19 @@ import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Version;
+import io.murmur.protocol.wire.WireReader;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +45,10 @@ public final class SsTable {
 
     /** Lookups after which the file is mapped. Until then, each lookup makes several system calls. */
     static final int LOOKUPS_BEFORE_MAPPING = 10_000;
+
+    /** The order in which to read a key's cells, so that the older SSTables can usually be skipped. */
+    static final Comparator<SsTable> NEWEST_FIRST =
+            (a, b) -> Long.compareUnsigned(b.stats.greatestTimestamp(), a.stats.greatestTimestamp());
 
     private final Disk disk;
     private final long number;
@@ -223,8 +225,8 @@ public final class SsTable {
      */
     public @Nullable Cell get(Key key) throws IOException {
         try {
-            byte[] cell = cellsForLookup().find(key);
-            return cell == null ? null : cell(cell);
+            WireReader row = cellsForLookup().find(key);
+            return row == null ? null : LargeCells.read(row, db.getStore());
         } catch (RuntimeException e) {
             throw toIoException(number, e);
         }
@@ -236,37 +238,32 @@ public final class SsTable {
      */
     public @Nullable Version versionOf(Key key) throws IOException {
         try {
-            byte[] row = cells.find(key);
+            WireReader row = cells.find(key);
             return row == null ? null : LargeCells.readVersion(row);
         } catch (RuntimeException e) {
             throw toIoException(number, e);
         }
     }
 
-    /** An entry whose cell is loaded on demand. Loading throws {@link UncheckedIOException} if the file is corrupt. */
-    public record LazyEntry(Key key, Supplier<Cell> cell) {}
+    /**
+     * An entry whose cell can be loaded until its iterator is used again. Loading throws {@link UncheckedIOException} if
+     * the file is corrupt.
+     */
+    public record LazyEntry(SsTable table, Key key, Supplier<Cell> cell) {}
 
     /**
-     * Iterates in key order from an encoded key. The iterator throws {@link UncheckedIOException} if the file is
-     * corrupt.
+     * Iterates in key order from an encoded key, inclusive. The iterator throws {@link UncheckedIOException} if the file
+     * is corrupt.
      */
-    public Iterator<LazyEntry> iterateFrom(byte[] tableKey, boolean inclusive) {
-        ConcurrentNavigableMap<byte[], byte[]> tail = cellsForLookup().tree().tailMap(tableKey, inclusive);
-        SsTableKey.Decoder keys = new SsTableKey.Decoder();
-        // Large cells are stored outside the B-tree nodes, so skipped entries need not be read.
-        return hasMostlyLargeCells()
-                ? lazyEntries(() -> tail.keySet().iterator(), encoded -> {
-                    Key key = keys.keyOf(encoded);
-                    return new LazyEntry(key, () -> loadCell(key));
-                })
-                : lazyEntries(() -> tail.entrySet().iterator(), entry -> toEntry(keys, entry));
+    public Iterator<LazyEntry> iterateFrom(byte[] from) {
+        return new Entries(cellsForLookup().cursor(), from);
     }
 
-    /** Iterates over a cache's entries in some slots, after an encoded key; see {@link CacheIterator}. */
-    public Iterator<LazyEntry> iterateCache(String cache, SlotSet slots, byte[] after) {
+    /** Iterates over a cache's entries in some slots, from an encoded key; see {@link CacheIterator}. */
+    public Iterator<LazyEntry> iterateCache(String cache, SlotSet slots, byte[] from) {
         boolean hasCache = stats.caches().summaries().stream()
                 .anyMatch(summary -> summary.cache().equals(cache));
-        return hasCache ? new CacheIterator(this, cache, slots, after) : Collections.emptyIterator();
+        return hasCache ? new CacheIterator(this, cache, slots, from) : Collections.emptyIterator();
     }
 
     /**
@@ -277,7 +274,7 @@ public final class SsTable {
     public boolean hasCellsIn(CacheRange range) {
         int slot = range.firstSlot();
         while (slot <= range.lastSlot()) {
-            Iterator<LazyEntry> rest = iterateFrom(SsTableKey.startOf(slot, range.cache()), true);
+            Iterator<LazyEntry> rest = iterateFrom(SsTableKey.startOf(slot, range.cache()));
             if (!rest.hasNext()) {
                 return false;
             }
@@ -290,74 +287,51 @@ public final class SsTable {
         return false;
     }
 
-    /** Returns whether a lookup for each loaded cell costs less than reading the cells of skipped entries too. */
-    private boolean hasMostlyLargeCells() {
-        long averageBytes = stats.fileBytes() / Math.max(1, stats.entries());
-        return Math.min(averageBytes, stats.largestCellBytes()) > SsTableWriter.LARGE_CELL_BYTES;
-    }
-
-    /**
-     * Iterates all entries, to copy some of them into another SSTable. Reports keys that are out of order as damage, so
-     * that a corrupt file is quarantined and does not fail the writer's check.
-     */
+    /** Iterates all entries, to copy them into another SSTable. Does not count as a lookup, or map the file. */
     public Iterator<LazyEntry> iterateAll() {
-        return checkOrder(iterateFrom(SsTableKey.startOf(0), true));
+        return new Entries(cells.cursor(), SsTableKey.startOf(0));
     }
 
-    /** Like {@link #iterateAll}, for a caller that loads every cell. It needs no lookup for each large one. */
-    public Iterator<LazyEntry> readAll() {
-        SsTableKey.Decoder keys = new SsTableKey.Decoder();
-        return checkOrder(lazyEntries(() -> cells.tree().entrySet().iterator(), entry -> toEntry(keys, entry)));
-    }
+    /** Reports keys that are out of order as damage, so that the file is quarantined and does not fail a writer. */
+    private final class Entries extends AbstractIterator<LazyEntry> implements Supplier<Cell> {
+        private final SsTableKey.Decoder keys = new SsTableKey.Decoder();
+        private final RowCursor cursor;
+        private final byte[] from;
+        private @Nullable Key last;
 
-    private Iterator<LazyEntry> checkOrder(Iterator<LazyEntry> entries) {
-        AtomicReference<@Nullable Key> last = new AtomicReference<>();
-        return Iterators.transform(entries, entry -> {
-            Key previous = last.getAndSet(entry.key());
-            if (previous != null && previous.compareTo(entry.key()) >= 0) {
-                throw new UncheckedIOException(toIoException(number, new IllegalStateException("keys out of order")));
+        Entries(RowCursor cursor, byte[] from) {
+            this.cursor = cursor;
+            this.from = from;
+        }
+
+        @Override
+        protected @Nullable LazyEntry computeNext() {
+            try {
+                if (!(last == null ? cursor.seek(cursor.root(), from) : cursor.next())) {
+                    return endOfData();
+                }
+                Key key = cursor.key(keys);
+                if (last != null && last.compareTo(key) >= 0) {
+                    throw new IllegalStateException("keys out of order");
+                }
+                last = key;
+                return new LazyEntry(SsTable.this, key, this);
+            } catch (IOException | RuntimeException e) {
+                throw new UncheckedIOException(toIoException(number, e));
             }
-            return entry;
-        });
-    }
+        }
 
-    private LazyEntry toEntry(SsTableKey.Decoder keys, Map.Entry<byte[], byte[]> entry) {
-        byte[] row = entry.getValue();
-        return new LazyEntry(keys.keyOf(entry.getKey()), () -> readUnchecked(() -> cell(row)));
-    }
-
-    private Cell loadCell(Key key) {
-        return readUnchecked(() -> cell(Objects.requireNonNull(cellsForLookup().find(key), "SSTable key has no cell")));
-    }
-
-    private <T> Iterator<LazyEntry> lazyEntries(Supplier<Iterator<T>> start, Function<T, LazyEntry> toEntry) {
-        Iterator<T> raw = readUnchecked(start);
-        return new Iterator<>() {
-            @Override
-            public boolean hasNext() {
-                return raw.hasNext();
+        @Override
+        public Cell get() {
+            try {
+                return LargeCells.read(cursor.value(), db.getStore());
+            } catch (IOException | RuntimeException e) {
+                throw new UncheckedIOException(toIoException(number, e));
             }
-
-            @Override
-            public LazyEntry next() {
-                return readUnchecked(() -> toEntry.apply(raw.next()));
-            }
-        };
-    }
-
-    private <T> T readUnchecked(Supplier<T> read) {
-        try {
-            return read.get();
-        } catch (RuntimeException e) {
-            throw new UncheckedIOException(toIoException(number, e));
         }
     }
 
-    private Cell cell(byte[] row) {
-        return LargeCells.read(row, db.getStore());
-    }
-
-    static IOException toIoException(long number, RuntimeException e) {
+    static IOException toIoException(long number, Exception e) {
         if (e instanceof DBException.OutOfMemory && e.getCause() instanceof Error error) {
             // Running out of memory does not mean that the file is damaged, so no rebuild is needed.
             throw error;

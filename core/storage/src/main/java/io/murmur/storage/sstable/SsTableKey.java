@@ -18,6 +18,12 @@ public final class SsTableKey {
         return of(key.slot(), key.cache(), key.kind(), key.bytes());
     }
 
+    /** Returns the lowest bound that sorts after the key. */
+    static byte[] after(Key key) {
+        byte[] encoded = of(key);
+        return Arrays.copyOf(encoded, encoded.length + 1);
+    }
+
     private static byte[] of(int slot, String cacheName, KeyKind kind, byte[] bytes) {
         byte[] cache = cacheName.getBytes(StandardCharsets.US_ASCII);
         byte[] encoded = new byte[2 + cache.length + 1 + bytes.length];
@@ -47,16 +53,17 @@ public final class SsTableKey {
         private byte[] cacheBytes = {};
         private String cache = "";
 
-        Key keyOf(byte[] encoded) {
-            int kindAt = 2;
+        Key keyOf(byte[] encoded, int from, int to) {
+            int cacheAt = from + 2;
+            int kindAt = cacheAt;
             while (encoded[kindAt] > ' ') {
                 kindAt++;
             }
-            if (!Arrays.equals(encoded, 2, kindAt, cacheBytes, 0, cacheBytes.length)) {
-                cacheBytes = Arrays.copyOfRange(encoded, 2, kindAt);
+            if (!Arrays.equals(encoded, cacheAt, kindAt, cacheBytes, 0, cacheBytes.length)) {
+                cacheBytes = Arrays.copyOfRange(encoded, cacheAt, kindAt);
                 cache = CellCodec.internCacheName(new String(cacheBytes, StandardCharsets.US_ASCII));
             }
-            byte[] bytes = Arrays.copyOfRange(encoded, kindAt + 1, encoded.length);
+            byte[] bytes = Arrays.copyOfRange(encoded, kindAt + 1, to);
             return new Key(cache, KeyKind.of(encoded[kindAt]), bytes);
         }
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,16 +161,9 @@ public final class SsTableSet {
      * @param candidates a result of {@link #candidates}
      */
     public @Nullable Cell get(Key key, List<SsTable> candidates) throws IOException {
-        List<SsTable> acquired = new ArrayList<>(candidates.size());
+        List<SsTable> acquired = acquire(candidates, () -> candidates(key, 0));
         try {
-            List<SsTable> wanted = candidates;
-            while (!acquireAll(wanted, acquired)) {
-                release(acquired);
-                wanted = candidates(key, 0);
-            }
-            // Read the newest SSTables first, so that older ones can usually be skipped.
-            acquired.sort((a, b) -> Long.compareUnsigned(
-                    b.stats().greatestTimestamp(), a.stats().greatestTimestamp()));
+            acquired.sort(SsTable.NEWEST_FIRST);
             Cell found = null;
             for (SsTable table : acquired) {
                 if (found != null && !table.hasTimestampAtLeast(found.version().timestamp())) {
@@ -179,7 +173,7 @@ public final class SsTableSet {
             }
             return found;
         } finally {
-            release(acquired);
+            acquired.forEach(SsTable::release);
         }
     }
 
@@ -202,14 +196,11 @@ public final class SsTableSet {
             throws IOException {
         byte[] from = after == null || after.slot() < slots.first()
                 ? SsTableKey.startOf(slots.first())
-                : SsTableKey.of(after);
-        List<SsTable> acquired = new ArrayList<>();
+                : SsTableKey.after(after);
+        List<SsTable> acquired = acquire(tables, this::tables);
         try {
-            while (!acquireAll(tables, acquired)) {
-                release(acquired);
-            }
             MergingIterator merged = cache == null
-                    ? new MergingIterator(acquired, from, false)
+                    ? new MergingIterator(acquired, from)
                     : new MergingIterator(acquired.stream()
                             .map(table -> table.iterateCache(cache, slots, from))
                             .toList());
@@ -226,7 +217,7 @@ public final class SsTableSet {
                                 .filter(slotFilter)
                                 .findFirst()
                                 .orElse(Slots.COUNT);
-                        merged = new MergingIterator(acquired, SsTableKey.startOf(next), false);
+                        merged = new MergingIterator(acquired, SsTableKey.startOf(next));
                         skipped = 0;
                     }
                 } else if (bytes >= PAGE_BYTES) {
@@ -239,7 +230,7 @@ public final class SsTableSet {
             }
             return new TableScanPage(found, false);
         } finally {
-            release(acquired);
+            acquired.forEach(SsTable::release);
         }
     }
 
@@ -249,11 +240,8 @@ public final class SsTableSet {
      * @param candidates returns the ranges to check for a cache name
      */
     public List<CacheRange> findStored(Function<String, List<CacheRange>> candidates) {
-        List<SsTable> acquired = new ArrayList<>();
+        List<SsTable> acquired = acquire(tables, this::tables);
         try {
-            while (!acquireAll(tables, acquired)) {
-                release(acquired);
-            }
             Set<CacheRange> stored = new LinkedHashSet<>();
             for (SsTable table : acquired) {
                 for (SsTableCaches.CacheSummary summary : table.stats().caches().summaries()) {
@@ -266,24 +254,21 @@ public final class SsTableSet {
             }
             return List.copyOf(stored);
         } finally {
-            release(acquired);
+            acquired.forEach(SsTable::release);
         }
     }
 
-    /** Acquires the SSTables. Returns false if one has been closed, in which case a newer list is already published. */
-    private static boolean acquireAll(List<SsTable> wanted, List<SsTable> acquired) {
+    /** Acquires the SSTables, or their replacements if one has been closed. Those are published before that. */
+    private static List<SsTable> acquire(List<SsTable> wanted, Supplier<List<SsTable>> replacements) {
+        List<SsTable> acquired = new ArrayList<>(wanted.size());
         for (SsTable table : wanted) {
             if (!table.acquire()) {
-                return false;
+                acquired.forEach(SsTable::release);
+                return acquire(replacements.get(), replacements);
             }
             acquired.add(table);
         }
-        return true;
-    }
-
-    private static void release(List<SsTable> acquired) {
-        acquired.forEach(SsTable::release);
-        acquired.clear();
+        return acquired;
     }
 
     /** Allocates the number of a new SSTable. */

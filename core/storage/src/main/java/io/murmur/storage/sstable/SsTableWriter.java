@@ -24,7 +24,7 @@ public final class SsTableWriter {
      * If any cell is larger than this, cells are stored outside the B-tree leaves. Otherwise reading one would load all
      * of its leaf's entries.
      */
-    static final int LARGE_CELL_BYTES = 16 << 10;
+    private static final int LARGE_CELL_BYTES = 16 << 10;
 
     /** Cells are also stored outside the leaves if they are larger than this on average. */
     private static final int LARGE_AVERAGE_BYTES = 1 << 10;

@@ -4,8 +4,8 @@
  * <ul>
  *   <li>{@code SsTableSet} holds the live tables, and {@code Manifest} lists them on disk. {@code SavedFile} describes
  *       a file that is linked for a backup.
- *   <li>{@code SsTable} reads one table, and {@code MergingIterator} reads several as one. {@code SsTableReads} runs
- *       the reads of a shard in the background.
+ *   <li>{@code SsTable} reads one table through a {@code RowCursor}, and {@code MergingIterator} reads several as one.
+ *       {@code SsTableReads} runs the reads of a shard in the background.
  *   <li>{@code SsTableWriter} writes a table through {@code SsTableImage} and {@code PagedVolume}. {@code SsTableKey}
  *       and {@code LargeCells} encode keys and large values.
  *   <li>{@code SsTableMetadata} is the file beside a table, with its {@code BlockedBloomFilter} and

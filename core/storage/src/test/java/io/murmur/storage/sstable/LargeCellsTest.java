@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +37,7 @@ class LargeCellsTest {
 
         for (long expiry : new long[] {Cell.NEVER, 12_345}) {
             Cell cell = new Cell.Live(VERSION, expiry, new TypedValue(TypedValue.Kind.HASH, value));
-            assertThat(LargeCells.read(row(cell), db.getStore())).isEqualTo(cell);
+            assertThat(read(row(cell))).isEqualTo(cell);
         }
     }
 
@@ -48,8 +49,7 @@ class LargeCellsTest {
 
     @Test
     void readsTombstone() {
-        assertThat(LargeCells.read(row(new Cell.Tombstone(VERSION)), db.getStore()))
-                .isEqualTo(new Cell.Tombstone(VERSION));
+        assertThat(read(row(new Cell.Tombstone(VERSION)))).isEqualTo(new Cell.Tombstone(VERSION));
     }
 
     @Test
@@ -59,8 +59,12 @@ class LargeCellsTest {
         // Both rows end with the record id of their last part.
         longer[longer.length - 1] = other[other.length - 1];
 
-        assertThatThrownBy(() -> LargeCells.read(longer, db.getStore()))
+        assertThatThrownBy(() -> read(longer))
                 .hasStackTraceContaining("value part has 4480 bytes");
+    }
+
+    private Cell read(byte[] row) {
+        return LargeCells.read(new WireReader(row), db.getStore());
     }
 
     private byte[] row(Cell cell) {

@@ -29,15 +29,18 @@ class SsTableKeyTest {
         SsTableKey.Decoder decoder = new SsTableKey.Decoder();
         for (int i = 0; i < 1_000; i++) {
             Key key = anyKey();
-            assertThat(decoder.keyOf(SsTableKey.of(key))).isEqualTo(key);
+            byte[] encoded = SsTableKey.of(key);
+            assertThat(decoder.keyOf(encoded, 0, encoded.length)).isEqualTo(key);
         }
     }
 
     @Test
     void keysFromDifferentDecodersShareCacheName() {
         byte[] encoded = SsTableKey.of(anyKey());
-        assertThat(new SsTableKey.Decoder().keyOf(encoded).cache())
-                .isSameAs(new SsTableKey.Decoder().keyOf(encoded).cache());
+        assertThat(new SsTableKey.Decoder().keyOf(encoded, 0, encoded.length).cache())
+                .isSameAs(new SsTableKey.Decoder()
+                        .keyOf(encoded, 0, encoded.length)
+                        .cache());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import com.google.common.collect.ImmutableList;
 import com.sun.management.ThreadMXBean;
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Fatal;
@@ -27,6 +28,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +147,15 @@ class SsTableTest {
             }
             SsTable table = writer.finish();
 
+            assertThat(new MergingIterator(List.of(table.iterateAll())))
+                    .toIterable()
+                    .hasSize(entries)
+                    .allMatch(entry -> entry.cell().equals(stored.get(entry.key())));
+            for (int index = 0; index < keys.size(); index++) {
+                int next = index + 1 + index % 2;
+                assertThat(new MergingIterator(List.of(table), SsTableKey.after(keys.get(index))).nextKey())
+                        .isEqualTo(next < keys.size() ? keys.get(next) : null);
+            }
             // The last pass over a large table reads its mapping.
             for (int pass = 0; pass < 4; pass++) {
                 for (Key key : keys) {
@@ -155,26 +166,31 @@ class SsTableTest {
         }
     }
 
-    /** A lookup costs several times as much as the next entry of an iterator. */
-    @ParameterizedTest
-    @CsvSource({"10, 1", "20000, 201"})
-    void scanLooksUpEachCellOnlyIfMostAreLarge(int valueBytes, long lookups, @TempDir Path folder) throws IOException {
-        int largestBytes = 20_000;
+    @Test
+    void scanLoadsOnlyTheNewestOfLargeCells(@TempDir Path folder) throws IOException {
+        int valueBytes = 20_000;
         try (FileDisk disk = FileDisk.open(folder)) {
-            SsTableWriter writer =
-                    new SsTableWriter(disk, 1, new SsTableWriter.SizeEstimate(200, 200L * valueBytes, largestBytes));
-            for (int number = 100; number < 300; number++) {
-                TypedValue value = TypedValue.string(new byte[number == 100 ? largestBytes : valueBytes]);
-                Cell cell = new Cell.Live(new Version(7, new NodeId(1, 2)), Cell.NEVER, value);
-                writer.add(new KeyedCell(Key.of("default", "{slot}" + number), cell));
+            List<SsTable> tables = new ArrayList<>();
+            for (int number = 1; number <= 2; number++) {
+                SsTableWriter writer =
+                        new SsTableWriter(disk, number, new SsTableWriter.SizeEstimate(200, 200, valueBytes));
+                Version version = new Version(number, new NodeId(1, 2));
+                Cell cell = number == 1
+                        ? new Cell.Live(version, Cell.NEVER, TypedValue.string(new byte[valueBytes]))
+                        : new Cell.Tombstone(version);
+                for (int key = 100; key < 300; key++) {
+                    writer.add(new KeyedCell(Key.of("default", "{slot}" + key), cell));
+                }
+                tables.add(writer.finish());
             }
-            SsTable table = writer.finish();
+            ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+            long before = threads.getCurrentThreadAllocatedBytes();
 
-            assertThat(new MergingIterator(List.of(table), SsTableKey.startOf(0), true))
-                    .toIterable()
-                    .hasSize(200);
-            assertThat(table.lookups()).isEqualTo(lookups);
-            table.release();
+            List<KeyedCell> entries = ImmutableList.copyOf(new MergingIterator(tables, SsTableKey.startOf(0)));
+
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(100L * valueBytes);
+            assertThat(entries).hasSize(200).allMatch(entry -> entry.cell() instanceof Cell.Tombstone);
+            tables.forEach(SsTable::release);
         }
     }
 
