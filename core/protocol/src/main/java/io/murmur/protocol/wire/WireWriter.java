@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.zip.Checksum;
 
@@ -18,6 +19,8 @@ public final class WireWriter {
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    private static final int INITIAL_BYTES = 64;
 
     /** {@link #clear()} releases a buffer that has grown beyond this size. */
     private static final int MAX_RETAINED_BYTES = 1 << 20;
@@ -33,17 +36,24 @@ public final class WireWriter {
     public record Shared(int at, byte[] value) {}
 
     private final boolean isZeroCopy;
-    private final List<Shared> shared = new ArrayList<>(1);
-    private byte[] bytes = new byte[512];
+    private final List<Shared> shared;
+    private byte[] bytes;
     private int size;
     private int sharedBytes;
 
     public WireWriter() {
-        this(false);
+        this(INITIAL_BYTES);
     }
 
-    private WireWriter(boolean isZeroCopy) {
+    /** Creates a writer that holds {@code capacity} bytes before it must grow. */
+    public WireWriter(int capacity) {
+        this(capacity, false);
+    }
+
+    private WireWriter(int capacity, boolean isZeroCopy) {
         this.isZeroCopy = isZeroCopy;
+        this.shared = isZeroCopy ? new ArrayList<>() : Collections.emptyList();
+        this.bytes = new byte[capacity];
     }
 
     /**
@@ -51,7 +61,7 @@ public final class WireWriter {
      * {@link #shared()} values into the output, and must not modify them until then.
      */
     public static WireWriter zeroCopy() {
-        return new WireWriter(true);
+        return new WireWriter(INITIAL_BYTES, true);
     }
 
     /** Discards all written data. */
@@ -60,7 +70,7 @@ public final class WireWriter {
         sharedBytes = 0;
         shared.clear();
         if (bytes.length > MAX_RETAINED_BYTES) {
-            bytes = new byte[512];
+            bytes = new byte[INITIAL_BYTES];
         }
     }
 
@@ -175,7 +185,7 @@ public final class WireWriter {
     }
 
     /** Writes a byte array without its length. */
-    void writeRaw(byte[] value) {
+    public void writeRaw(byte[] value) {
         if (isZeroCopy && value.length >= LARGE_VALUE_BYTES) {
             shared.add(new Shared(size, value));
             sharedBytes = Math.addExact(sharedBytes, value.length);

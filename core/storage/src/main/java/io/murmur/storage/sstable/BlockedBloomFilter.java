@@ -2,8 +2,6 @@ package io.murmur.storage.sstable;
 
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
@@ -40,10 +38,13 @@ final class BlockedBloomFilter {
         return new BlockedBloomFilter(words);
     }
 
-    void write(DataOutput out) throws IOException {
-        for (int word : words) {
-            out.writeInt(word);
-        }
+    int bytes() {
+        return words.length * Integer.BYTES;
+    }
+
+    /** Writes this filter to the rest of the buffer. */
+    void write(ByteBuffer out) {
+        out.asIntBuffer().put(words);
     }
 
     void add(Key key) {

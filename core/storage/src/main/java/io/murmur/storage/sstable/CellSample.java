@@ -36,9 +36,9 @@ public record CellSample(long strideBytes, List<Point> points) {
     public record Point(Key key, Version version, int valueBytes, long expiresAtMillis) {
 
         public static Point of(Key key, Cell cell) {
-            return cell instanceof Cell.Live live
-                    ? new Point(key, cell.version(), live.value().storedBytes().length, live.expiresAtMillis())
-                    : new Point(key, cell.version(), 0, Cell.NEVER);
+            int valueBytes = cell instanceof Cell.Live live ? live.value().storedBytes().length : 0;
+            long expiry = cell instanceof Cell.Live live ? live.expiresAtMillis() : Cell.NEVER;
+            return new Point(key, cell.version(), valueBytes, expiry);
         }
 
         /** Returns the approximate size of the key and cell on disk. */
@@ -84,10 +84,9 @@ public record CellSample(long strideBytes, List<Point> points) {
         private long keyBytes;
 
         void add(KeyedCell entry) {
-            Point point = Point.of(entry.key(), entry.cell());
-            totalBytes += point.bytes();
+            totalBytes += Point.of(entry.key(), entry.cell()).bytes();
             while (strideBytes * (points.size() + 1) <= totalBytes) {
-                add(point);
+                add(Point.of(entry.key(), entry.cell()));
                 if (points.size() == MAX_POINTS || (keyBytes > MAX_KEY_BYTES && points.size() >= 2 * MIN_POINTS)) {
                     downsample();
                 }

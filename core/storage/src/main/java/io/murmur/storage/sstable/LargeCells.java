@@ -39,13 +39,13 @@ final class LargeCells {
         return largestCellBytes > PART_BYTES;
     }
 
-    /** Encodes a cell into a row, and stores a large value as separate records. */
-    static void write(WireWriter row, Cell cell, Store store) {
+    /** Stores a large value as separate records, and returns the bytes of its row. Returns any other cell itself. */
+    static Object split(Cell cell, Store store) {
         if (!(cell instanceof Cell.Live live) || live.value().storedBytes().length <= PART_BYTES) {
-            CellCodec.writeStoredCell(row, cell);
-            return;
+            return cell;
         }
         byte[] value = live.value().storedBytes();
+        WireWriter row = new WireWriter();
         row.writeByte(live.value().isCompressed() ? COMPRESSED_MARKER : SPLIT_MARKER);
         CellCodec.writeStoredCell(row, live.withValue(live.value().withBytes(EMPTY_VALUE)));
         row.writeCount(value.length, Limits.CELL_CEILING_BYTES);
@@ -53,6 +53,7 @@ final class LargeCells {
             Part part = new Part(value, from);
             row.writeVarint(store.put(part, part));
         }
+        return row.toByteArray();
     }
 
     /** Reads the cell of a row. */

@@ -1,7 +1,6 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.protocol.wire.CellCodec;
@@ -9,6 +8,7 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.Timestamps;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,14 +24,7 @@ public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> rangeT
      *
      * @param greatestTimestamp highest version timestamp of these cells
      */
-    public record CacheSummary(String cache, long entries, long greatestTimestamp) {
-        private CacheSummary with(Cell cell) {
-            return new CacheSummary(
-                    cache,
-                    entries + 1,
-                    Timestamps.max(greatestTimestamp, cell.version().timestamp()));
-        }
-    }
+    public record CacheSummary(String cache, long entries, long greatestTimestamp) {}
 
     void write(WireWriter out) {
         out.writeInt(summaries.size());
@@ -63,27 +56,30 @@ public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> rangeT
 
     /** Collects the statistics while an SSTable is written. */
     static final class Builder {
-        private final Map<String, CacheSummary> summaries = new TreeMap<>();
+        private final Map<String, Totals> byCache = new HashMap<>();
         private final List<KeyedCell> rangeTombstones = new ArrayList<>();
-        private CacheSummary last = new CacheSummary("", 0, 0);
+
+        private static final class Totals {
+            private long entries;
+            private long greatestTimestamp;
+        }
 
         void add(KeyedCell entry) {
-            String cache = entry.key().cache();
-            // Keys are sorted, so consecutive entries usually belong to the same cache.
-            if (!cache.equals(last.cache)) {
-                summaries.put(last.cache, last);
-                last = summaries.getOrDefault(cache, new CacheSummary(cache, 0, 0));
-            }
-            last = last.with(entry.cell());
+            Totals totals = byCache.computeIfAbsent(entry.key().cache(), cache -> new Totals());
+            totals.entries++;
+            totals.greatestTimestamp = Timestamps.max(
+                    totals.greatestTimestamp, entry.cell().version().timestamp());
             if (RangeTombstone.isKey(entry.key())) {
                 rangeTombstones.add(entry);
             }
         }
 
         SsTableCaches build() {
-            summaries.put(last.cache, last);
-            summaries.remove("");
-            return new SsTableCaches(List.copyOf(summaries.values()), List.copyOf(rangeTombstones));
+            List<CacheSummary> summaries = new ArrayList<>();
+            new TreeMap<>(byCache)
+                    .forEach((cache, totals) ->
+                            summaries.add(new CacheSummary(cache, totals.entries, totals.greatestTimestamp)));
+            return new SsTableCaches(List.copyOf(summaries), List.copyOf(rangeTombstones));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.murmur.storage.sstable;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -14,25 +15,30 @@ public final class SsTableKey {
 
     private SsTableKey() {}
 
+    static void write(WireWriter out, Key key) {
+        write(out, key.slot(), key.cache(), key.kind()).writeRaw(key.bytes());
+    }
+
+    private static WireWriter write(WireWriter out, int slot, String cache, KeyKind kind) {
+        out.writeByte(slot >>> 8);
+        out.writeByte(slot);
+        for (int index = 0; index < cache.length(); index++) {
+            out.writeByte(cache.charAt(index));
+        }
+        out.writeByte(kind.code());
+        return out;
+    }
+
     static byte[] of(Key key) {
-        return of(key.slot(), key.cache(), key.kind(), key.bytes());
+        WireWriter out = new WireWriter(3 + key.cache().length() + key.bytes().length);
+        write(out, key);
+        return out.array();
     }
 
     /** Returns the lowest bound that sorts after the key. */
     static byte[] after(Key key) {
         byte[] encoded = of(key);
         return Arrays.copyOf(encoded, encoded.length + 1);
-    }
-
-    private static byte[] of(int slot, String cacheName, KeyKind kind, byte[] bytes) {
-        byte[] cache = cacheName.getBytes(StandardCharsets.US_ASCII);
-        byte[] encoded = new byte[2 + cache.length + 1 + bytes.length];
-        encoded[0] = (byte) (slot >>> 8);
-        encoded[1] = (byte) slot;
-        System.arraycopy(cache, 0, encoded, 2, cache.length);
-        encoded[2 + cache.length] = (byte) kind.code();
-        System.arraycopy(bytes, 0, encoded, 2 + cache.length + 1, bytes.length);
-        return encoded;
     }
 
     /** Returns a bound that sorts before all keys of the slot, and after all keys of earlier slots. */
@@ -42,7 +48,7 @@ public final class SsTableKey {
 
     /** Returns the inclusive lower bound of a cache's keys in a slot. */
     static byte[] startOf(int slot, String cache) {
-        return of(slot, cache, KeyKind.ENTRY, new byte[0]);
+        return write(new WireWriter(), slot, cache, KeyKind.ENTRY).toByteArray();
     }
 
     /**

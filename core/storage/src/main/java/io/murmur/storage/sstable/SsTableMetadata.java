@@ -6,8 +6,6 @@ import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import io.murmur.storage.cell.TombstoneTimes;
 import io.murmur.storage.file.DiskFiles;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -25,44 +23,28 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
 
     private static final long MAGIC = 0x4D75_726D_4661_6335L;
     private static final int HEADER_BYTES = 12;
-    private static final int TOMBSTONE_TIMES_OFFSET = 52;
+    private static final int FIXED_BYTES = 76;
+    private static final int SAMPLE_BYTES = Short.BYTES + Long.BYTES;
 
     static void write(Disk disk, String name, SsTable.Stats stats, BlockedBloomFilter filter) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DataOutputStream out = new DataOutputStream(bytes);
-        out.writeLong(stats.entries());
-        out.writeInt(stats.firstSlot());
-        out.writeInt(stats.lastSlot());
-        out.writeLong(stats.greatestTimestamp());
-        out.writeInt(stats.largestCellBytes());
-        out.writeLong(stats.fileBytes());
-        out.writeInt(stats.fileChecksum());
-        write(out, stats.tombstoneTimes());
         WireWriter section = new WireWriter();
         stats.caches().write(section);
         stats.sample().write(section);
-        out.writeInt(section.size());
-        out.write(section.toByteArray());
+        TombstoneTimes times = stats.tombstoneTimes();
+        ByteBuffer out = ByteBuffer.allocate(
+                FIXED_BYTES + times.slots().length * SAMPLE_BYTES + section.size() + filter.bytes());
+        out.putLong(MAGIC).position(HEADER_BYTES);
+        out.putLong(stats.entries()).putInt(stats.firstSlot()).putInt(stats.lastSlot());
+        out.putLong(stats.greatestTimestamp()).putInt(stats.largestCellBytes());
+        out.putLong(stats.fileBytes()).putInt(stats.fileChecksum());
+        out.putLong(times.count()).putLong(times.oldest()).putInt(times.slots().length);
+        for (int i = 0; i < times.slots().length; i++) {
+            out.putShort(times.slots()[i]).putLong(times.deletionTimes()[i]);
+        }
+        section.copyTo(out.putInt(section.size()));
         filter.write(out);
-        disk.delete(name);
-        try (Disk.Appender file = disk.create(name)) {
-            file.append(ByteBuffer.allocate(HEADER_BYTES)
-                    .putLong(MAGIC)
-                    .putInt(Checksums.crc32c(bytes.toByteArray()))
-                    .flip());
-            file.append(ByteBuffer.wrap(bytes.toByteArray()));
-            file.sync();
-        }
-    }
-
-    private static void write(DataOutputStream out, TombstoneTimes tombstoneTimes) throws IOException {
-        out.writeLong(tombstoneTimes.count());
-        out.writeLong(tombstoneTimes.oldest());
-        out.writeInt(tombstoneTimes.slots().length);
-        for (int i = 0; i < tombstoneTimes.slots().length; i++) {
-            out.writeShort(tombstoneTimes.slots()[i]);
-            out.writeLong(tombstoneTimes.deletionTimes()[i]);
-        }
+        out.putInt(Long.BYTES, Checksums.crc32c(out.array(), HEADER_BYTES, out.capacity()));
+        disk.writeAll(name, out.clear());
     }
 
     private static TombstoneTimes readTombstoneTimes(ByteBuffer in) {
@@ -104,7 +86,7 @@ record SsTableMetadata(SsTable.Stats stats, BlockedBloomFilter filter) {
 
     static SsTableMetadata read(Disk disk, String name) throws IOException {
         byte[] bytes = disk.readAll(name);
-        if (bytes.length < TOMBSTONE_TIMES_OFFSET) {
+        if (bytes.length < FIXED_BYTES) {
             throw new IOException(name + " is damaged: truncated");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);

@@ -2,17 +2,17 @@ package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
-import io.murmur.protocol.wire.WireWriter;
+import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.Timestamps;
 import io.murmur.storage.cell.TombstoneTimes;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.mapdb.DB;
 import org.mapdb.DBException;
-import org.mapdb.Serializer;
 
 /**
  * Writes an SSTable from entries in key order. Both files are synced under temporary names and then durably renamed, so
@@ -58,16 +58,14 @@ public final class SsTableWriter {
     private final Disk disk;
     private final long number;
     private final SsTableImage image;
-    private final DB.TreeMapSink<byte[], byte[]> sink;
+    private final DB.TreeMapSink<Object, Object> sink;
     private final BlockedBloomFilter filter;
-    private final WireWriter row = new WireWriter();
     private final TombstoneTimes.Builder tombstoneTimes = new TombstoneTimes.Builder();
     private final SsTableCaches.Builder caches = new SsTableCaches.Builder();
     private final CellSample.Builder sample = new CellSample.Builder();
-    private byte[] lastKey = {};
+    private @Nullable Key lastKey;
     private long entries;
     private int firstSlot = -1;
-    private int lastSlot = -1;
     private long greatestTimestamp;
     private int largestCellBytes;
     private boolean finished;
@@ -78,9 +76,9 @@ public final class SsTableWriter {
         this.number = number;
         this.filter = BlockedBloomFilter.forKeys(expected.entries());
         this.image = SsTableImage.create(disk, temporary(SsTable.fileOf(number)));
-        DB.TreeMapMaker<byte[], byte[]> maker = image.db()
-                .treeMap(SsTable.MAP, Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY)
-                .maxNodeSize(MAX_NODE_ENTRIES);
+        RowSerializer rows = new RowSerializer();
+        DB.TreeMapMaker<Object, Object> maker =
+                image.db().treeMap(SsTable.MAP, rows, rows).maxNodeSize(MAX_NODE_ENTRIES);
         this.sink = (expected.hasLargeCells() ? maker.valuesOutsideNodesEnable() : maker).createFromSink();
     }
 
@@ -90,25 +88,23 @@ public final class SsTableWriter {
 
     /** Appends an entry. Keys must be strictly increasing. */
     public void add(KeyedCell entry) throws IOException {
-        byte[] key = SsTableKey.of(entry.key());
-        Invariants.check(Arrays.compareUnsigned(lastKey, key) < 0, "the keys of a new SSTable are out of order");
+        Key key = entry.key();
+        Cell cell = entry.cell();
+        Invariants.check(lastKey == null || lastKey.compareTo(key) < 0, "the keys of a new SSTable are out of order");
         lastKey = key;
-        row.clear();
+        int cellBytes = PackedCells.storedWeightBytes(cell);
         try {
-            LargeCells.write(row, entry.cell(), image.db().getStore());
-            sink.put(key, row.toByteArray());
-            image.onWritten(key.length + PackedCells.storedWeightBytes(entry.cell()));
+            sink.put(key, LargeCells.split(cell, image.db().getStore()));
+            image.onWritten(key.bytes().length + cellBytes);
         } catch (DBException e) {
             throw new IOException("could not write SSTable " + number + ": " + e.getMessage(), e);
         }
-        filter.add(entry.key());
+        filter.add(key);
         entries++;
-        firstSlot = firstSlot < 0 ? entry.key().slot() : firstSlot;
-        lastSlot = entry.key().slot();
-        greatestTimestamp =
-                Timestamps.max(greatestTimestamp, entry.cell().version().timestamp());
-        largestCellBytes = Math.max(largestCellBytes, PackedCells.storedWeightBytes(entry.cell()));
-        tombstoneTimes.add(entry.key().slot(), entry.cell());
+        firstSlot = firstSlot < 0 ? key.slot() : firstSlot;
+        greatestTimestamp = Timestamps.max(greatestTimestamp, cell.version().timestamp());
+        largestCellBytes = Math.max(largestCellBytes, cellBytes);
+        tombstoneTimes.add(key.slot(), cell);
         caches.add(entry);
         sample.add(entry);
     }
@@ -132,7 +128,7 @@ public final class SsTableWriter {
         SsTable.Stats stats = new SsTable.Stats(
                 entries,
                 firstSlot,
-                lastSlot,
+                lastKey == null ? -1 : lastKey.slot(),
                 greatestTimestamp,
                 largestCellBytes,
                 sum.bytes(),

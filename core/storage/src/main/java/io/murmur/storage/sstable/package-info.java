@@ -6,8 +6,8 @@
  *       a file that is linked for a backup.
  *   <li>{@code SsTable} reads one table through a {@code RowCursor}, and {@code MergingIterator} reads several as one.
  *       {@code SsTableReads} runs the reads of a shard in the background.
- *   <li>{@code SsTableWriter} writes a table through {@code SsTableImage} and {@code PagedVolume}. {@code SsTableKey}
- *       and {@code LargeCells} encode keys and large values.
+ *   <li>{@code SsTableWriter} writes a table through {@code SsTableImage} and {@code PagedVolume}. {@code
+ *       RowSerializer}, {@code SsTableKey} and {@code LargeCells} encode the rows.
  *   <li>{@code SsTableMetadata} is the file beside a table, with its {@code BlockedBloomFilter} and
  *       {@code SsTableCaches}.
  *   <li>{@code Scrub} verifies checksums in the background. {@code DamageHandler} removes a table that is found

@@ -7,6 +7,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireReader;
 import io.murmur.protocol.wire.WireWriter;
 import java.util.Random;
@@ -59,8 +60,7 @@ class LargeCellsTest {
         // Both rows end with the record id of their last part.
         longer[longer.length - 1] = other[other.length - 1];
 
-        assertThatThrownBy(() -> read(longer))
-                .hasStackTraceContaining("value part has 4480 bytes");
+        assertThatThrownBy(() -> read(longer)).hasStackTraceContaining("value part has 4480 bytes");
     }
 
     private Cell read(byte[] row) {
@@ -68,8 +68,11 @@ class LargeCellsTest {
     }
 
     private byte[] row(Cell cell) {
+        if (LargeCells.split(cell, db.getStore()) instanceof byte[] split) {
+            return split;
+        }
         WireWriter row = new WireWriter();
-        LargeCells.write(row, cell, db.getStore());
+        CellCodec.writeStoredCell(row, cell);
         return row.toByteArray();
     }
 }
