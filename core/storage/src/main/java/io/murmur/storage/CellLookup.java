@@ -1,6 +1,5 @@
 package io.murmur.storage;
 
-import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage.ReadOutcome;
@@ -20,6 +19,7 @@ import io.murmur.storage.sstable.SsTable;
 import io.murmur.storage.sstable.SsTableReads;
 import io.murmur.storage.sstable.SsTableSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -176,10 +176,10 @@ final class CellLookup {
         }
         Cell unflushed = memtables.get(key);
         Version highest = unflushed == null ? Version.ZERO : unflushed.version();
-        for (SsTable table : tables.candidates(key, highest.timestamp())) {
-            highest = Comparators.max(highest, new Version(table.stats().greatestTimestamp(), NodeId.GREATEST));
-        }
-        return highest;
+        List<SsTable> candidates = tables.candidates(key, highest.timestamp());
+        return candidates.isEmpty()
+                ? highest
+                : new Version(newest(candidates).stats().greatestTimestamp(), NodeId.GREATEST);
     }
 
     static long minTimestamp(@Nullable Cell known) {
@@ -221,11 +221,10 @@ final class CellLookup {
 
     /** Returns whether all cells in the SSTables are older than the timestamp. */
     static boolean areAllOlderThan(List<SsTable> tables, long timestamp) {
-        for (SsTable table : tables) {
-            if (table.hasTimestampAtLeast(timestamp)) {
-                return false;
-            }
-        }
-        return true;
+        return tables.isEmpty() || !newest(tables).hasTimestampAtLeast(timestamp);
+    }
+
+    private static SsTable newest(List<SsTable> tables) {
+        return tables.size() == 1 ? tables.getFirst() : Collections.min(tables, SsTable.NEWEST_FIRST);
     }
 }

@@ -6,9 +6,9 @@ import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.storage.cell.PackedCells;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,77 +17,74 @@ import org.jspecify.annotations.Nullable;
 public final class Memtables {
 
     private final PackedCells records;
-    private Memtable active;
-    private final Deque<Memtable> frozen = new ArrayDeque<>();
+
+    /** The frozen memtables, oldest first, and then the active one. */
+    private final List<Memtable> all = new ArrayList<>();
+
     private long flushCount;
 
     public Memtables(PackedCells records) {
         this.records = records;
-        this.active = new Memtable(records);
+        all.add(new Memtable(records));
     }
 
     /** Returns the key's newest cell in any memtable, or null. */
     public @Nullable Cell get(Key key) {
-        Cell cell = active.get(key);
-        for (Memtable memtable : frozen) {
-            cell = Cell.merge(cell, memtable.get(key));
-        }
-        return cell;
+        return mergeWithFrozen(key, all.getLast().get(key));
     }
 
     /** Loads the records of these keys into the CPU cache before the keys are written. */
     public void prefetch(List<Key> keys) {
-        active.prefetch(keys);
-        frozen.forEach(memtable -> memtable.prefetch(keys));
+        all.forEach(memtable -> memtable.prefetch(keys));
     }
 
     /** Writes a cell to the active memtable, and returns the key's newest cell in any memtable. */
     public Cell write(Key key, Cell cell, long segment) {
-        Cell merged = active.write(key, cell, segment);
-        if (frozen.isEmpty()) {
-            return merged;
-        }
-        for (Memtable memtable : frozen) {
-            Cell older = memtable.get(key);
-            merged = older == null ? merged : Cell.mergePresent(merged, older);
+        return Objects.requireNonNull(mergeWithFrozen(key, all.getLast().write(key, cell, segment)));
+    }
+
+    private @Nullable Cell mergeWithFrozen(Key key, @Nullable Cell active) {
+        Cell merged = active;
+        for (int index = 0; index < frozen(); index++) {
+            merged = Cell.merge(merged, all.get(index).get(key));
         }
         return merged;
     }
 
     /** Merges a sorted page with the memtables' entries of some slots, and returns the first {@code limit} entries. */
     public List<KeyedCell> mergeWith(List<KeyedCell> page, SlotSet slots, @Nullable Key after, int limit) {
-        List<KeyedCell> merged = active.mergeWith(page, slots, after, limit);
-        for (Memtable memtable : frozen) {
+        List<KeyedCell> merged = page;
+        for (Memtable memtable : all) {
             merged = memtable.mergeWith(merged, slots, after, limit);
         }
         return merged;
     }
 
     public long activeBytes() {
-        return active.bytes();
+        return all.getLast().bytes();
     }
 
     /** Returns whether the active memtable has a write from a log segment older than the given one. */
     public boolean activeIsOlderThan(long segment) {
-        return active.oldestSegment() < segment;
+        return all.getLast().oldestSegment() < segment;
     }
 
     public void freeze() {
-        frozen.addLast(active);
-        active = new Memtable(records);
+        all.add(new Memtable(records));
     }
 
     public int frozen() {
-        return frozen.size();
+        return all.size() - 1;
     }
 
     public @Nullable Memtable oldestFrozen() {
-        return frozen.peekFirst();
+        return frozen() == 0 ? null : all.getFirst();
     }
 
     /** Removes the oldest frozen memtable, which has been flushed. */
     public void drop(Memtable memtable) {
-        Invariants.check(memtable.equals(frozen.pollFirst()), "a memtable was flushed twice or out of order");
+        Invariants.check(memtable.equals(oldestFrozen()), "a memtable was flushed twice or out of order");
+        all.removeFirst();
         flushCount++;
     }
 
@@ -100,8 +97,8 @@ public final class Memtables {
 
     /** Returns the oldest log segment with an unflushed write, or {@code Long.MAX_VALUE} if there is none. */
     public long oldestSegment() {
-        long oldest = active.oldestSegment();
-        for (Memtable memtable : frozen) {
+        long oldest = Long.MAX_VALUE;
+        for (Memtable memtable : all) {
             oldest = Math.min(oldest, memtable.oldestSegment());
         }
         return oldest;
@@ -109,16 +106,12 @@ public final class Memtables {
 
     /** Returns a lower bound on the deletion times of all tombstones and expiring cells. */
     public long minDeletionTime() {
-        long oldest = active.minDeletionTime();
-        for (Memtable memtable : frozen) {
-            oldest = Math.min(oldest, memtable.minDeletionTime());
-        }
-        return oldest;
+        return all.stream().mapToLong(Memtable::minDeletionTime).min().orElseThrow();
     }
 
     public long bytes() {
-        long bytes = active.bytes();
-        for (Memtable memtable : frozen) {
+        long bytes = 0;
+        for (Memtable memtable : all) {
             bytes += memtable.bytes();
         }
         return bytes;

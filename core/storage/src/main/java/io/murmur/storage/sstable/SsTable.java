@@ -47,7 +47,7 @@ public final class SsTable {
     static final int LOOKUPS_BEFORE_MAPPING = 10_000;
 
     /** The order in which to read a key's cells, so that the older SSTables can usually be skipped. */
-    static final Comparator<SsTable> NEWEST_FIRST =
+    public static final Comparator<SsTable> NEWEST_FIRST =
             (a, b) -> Long.compareUnsigned(b.stats.greatestTimestamp(), a.stats.greatestTimestamp());
 
     private final Disk disk;

@@ -125,7 +125,9 @@ public final class SsTableSet {
         List<SsTable> candidates = List.of();
         long hash = KeyHash.of(key);
         int skipped = 0;
-        for (SsTable table : tables) {
+        List<SsTable> live = tables;
+        for (int index = 0; index < live.size(); index++) {
+            SsTable table = live.get(index);
             if (table.hasTimestampAtLeast(minTimestamp)) {
                 if (table.mightContain(key, hash)) {
                     candidates = candidates.isEmpty() ? new ArrayList<>(2) : candidates;
