@@ -73,7 +73,8 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
         if (isKnown) {
             tree.add(slot, factorIndex, sum, entries, bytes);
         }
-        for (Rescan rescan : rescans) {
+        for (int index = 0; index < rescans.size(); index++) {
+            Rescan rescan = rescans.get(index);
             if (rescan.hasScanned(key)) {
                 rescan.add(slot, factorIndex, new SlotDigest(sum, entries, bytes));
             }
@@ -83,7 +84,8 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
     @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
         tree.invalidate(key.slot(), key.slot());
-        for (Rescan rescan : rescans) {
+        for (int index = 0; index < rescans.size(); index++) {
+            Rescan rescan = rescans.get(index);
             if (rescan.hasScanned(key)) {
                 rescan.markStale(key.slot(), key.slot());
             }

@@ -65,11 +65,6 @@ final class PinnedSlots implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        overwritten(key, current, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
         @Nullable SlotState[] states = byCache.get(key.cache());
         SlotState state = states == null ? null : states[key.slot()];

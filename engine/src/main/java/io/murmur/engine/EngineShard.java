@@ -161,7 +161,7 @@ public final class EngineShard {
         QuorumSettings quorumSettings = settings.quorum().apply(index);
         this.quorum =
                 new QuorumShard(quorumEnvironment, quorumSettings, store.greatestTimestamp(), store.greatestPromise());
-        LastChanges lastChanges = new LastChanges(uptimes::now);
+        LastChanges lastChanges = new LastChanges(uptimes::now, uptimes::nanos);
         quorum.setLastChanges(lastChanges);
         quorum.clockGate().update(clocks.status());
         clocks.raiseHighWater(quorum.highWaterMillis());

@@ -35,7 +35,11 @@ final class Uptimes {
     }
 
     Uptime now() {
-        return new Uptime(process, clock.monotonicNanos() - originNanos);
+        return new Uptime(process, nanos());
+    }
+
+    long nanos() {
+        return clock.monotonicNanos() - originNanos;
     }
 
     /** Records the uptime in a message, if it has one. A reordered message is harmless: its uptime has passed too. */
@@ -62,6 +66,6 @@ final class Uptimes {
     }
 
     SnapshotRead startRead(int keys, Requester client, Ring ring, long wallMillis) {
-        return new SnapshotRead(keys, client, now().nanos(), wallMillis, new HashMap<>(peers), ring.epoch());
+        return new SnapshotRead(keys, client, nanos(), wallMillis, new HashMap<>(peers), ring.epoch());
     }
 }

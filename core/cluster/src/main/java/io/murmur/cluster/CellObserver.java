@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 public interface CellObserver {
 
     /** Called when a key's cell is replaced. The previous cell is null if the key was absent. */
-    void changed(Key key, @Nullable Cell previous, Cell current);
+    default void changed(Key key, @Nullable Cell previous, Cell current) {
+        overwritten(key, current, true);
+    }
 
     /**
      * Called when a key is written and its previous cell is unknown, because the SSTables were not read. The key may be

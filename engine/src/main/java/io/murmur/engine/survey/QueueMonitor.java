@@ -64,11 +64,6 @@ final class QueueMonitor implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        overwritten(key, current, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell cell, boolean isVisible) {
         changeCount++;
         WatchedKind kind = cell instanceof Cell.Live live ? WatchedKind.of(key, live) : null;

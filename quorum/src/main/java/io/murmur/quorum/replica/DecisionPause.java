@@ -104,11 +104,6 @@ public final class DecisionPause implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell now) {
-        overwritten(key, now, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell written, boolean isRead) {
         // A repair may store pages during the pause, because that does not count as an acknowledgement.
         if (isIntact && (changesDecision(key, written) || (timeoutTimer == null && SystemCache.is(key.cache())))) {

@@ -10,8 +10,8 @@ import io.murmur.model.Slots;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Records when the keys of one shard last changed in its storage, for {@link io.murmur.cluster.atomic.SnapshotRead}.
@@ -26,31 +26,24 @@ public final class LastChanges implements CellObserver {
     private final long[] nanosByHash = new long[1 << INDEX_BITS];
     private final long[] nanosByRange = new long[Slots.COUNT / SLOTS_PER_RANGE];
     private final Supplier<Uptime> uptime;
+    private final LongSupplier uptimeNanos;
 
     /** Creates a table, which must observe the storage before it changes. */
-    public LastChanges(Supplier<Uptime> uptime) {
+    public LastChanges(Supplier<Uptime> uptime, LongSupplier uptimeNanos) {
         this.uptime = uptime;
+        this.uptimeNanos = uptimeNanos;
     }
 
     @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
-        changed(key, null, written);
-    }
-
-    @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        long nanos = uptime.get().nanos();
+        long nanos = uptimeNanos.getAsLong();
         nanosByHash[firstIndex(key)] = nanos;
         nanosByHash[secondIndex(key)] = nanos;
     }
 
     @Override
     public void changed(int firstSlot, int lastSlot) {
-        Arrays.fill(
-                nanosByRange,
-                firstSlot / SLOTS_PER_RANGE,
-                lastSlot / SLOTS_PER_RANGE + 1,
-                uptime.get().nanos());
+        Arrays.fill(nanosByRange, firstSlot / SLOTS_PER_RANGE, lastSlot / SLOTS_PER_RANGE + 1, uptimeNanos.getAsLong());
     }
 
     private static int firstIndex(Key key) {

@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Mutants of eviction. */
 final class EvictionMutants {
@@ -201,11 +200,6 @@ final class EvictionMutants {
                 @Override
                 CellObserver mutateObserver(CellObserver observer) {
                     return new CellObserver() {
-                        @Override
-                        public void changed(Key key, @Nullable Cell previous, Cell now) {
-                            overwritten(key, now, true);
-                        }
-
                         @Override
                         public void overwritten(Key key, Cell written, boolean isVisible) {
                             observer.overwritten(key, new Cell.Tombstone(written.version()), isVisible);

@@ -105,11 +105,6 @@ final class EvictionScheduler implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        overwritten(key, current, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
         BoundedCache cache = caches.get(key.cache());
         if (cache != null) {

@@ -147,17 +147,12 @@ public final class ExpiryNotifier implements CellObserver {
     // ---- scheduling
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell now) {
+    public void overwritten(Key key, Cell now, boolean isVisible) {
         boolean expires = now instanceof Cell.Live live && live.expiresAtMillis() != Cell.NEVER;
         if ((expires || !checksByKey.isEmpty()) && key.isEntry() && watchedCaches.contains(key.cache())) {
             long nowMillis = environment.clock().wallMillis();
             schedule(key, now, nowMillis - TAKE_OVER_AFTER.toMillis(), nowMillis);
         }
-    }
-
-    @Override
-    public void overwritten(Key key, Cell written, boolean isRead) {
-        changed(key, null, written);
     }
 
     @Override

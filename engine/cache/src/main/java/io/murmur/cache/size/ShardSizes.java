@@ -14,6 +14,7 @@ import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.SlotSet;
+import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.model.ring.Replication;
 import io.murmur.model.ring.Ring;
@@ -163,14 +164,11 @@ public final class ShardSizes implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        overwritten(key, current, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
-        SampledCache cache = fullScan == null ? null : sampled(key.cache());
-        if (cache == null || !cache.slots.contains(key.slot())) {
+        SampledCache cache = sampledCacheOf(key);
+        // An intent counts as the value that it replaces, so it cannot add a key to the sample.
+        boolean isIntent = written instanceof Cell.Live live && live.kind() == TypedValue.Kind.LOCK;
+        if (cache == null || (isIntent && !cache.values.contains(KeyHash.of(key)))) {
             return;
         }
         if (isVisible) {
@@ -210,7 +208,18 @@ public final class ShardSizes implements CellObserver {
     }
 
     private SizeScan newScan(@Nullable String cache) {
-        return new SizeScan(environment, cache, entry -> overwritten(entry.key(), entry.cell(), true));
+        return new SizeScan(environment, cache, entry -> {
+            SampledCache sampled = sampledCacheOf(entry.key());
+            if (sampled != null) {
+                sampled.update(entry.key(), entry.cell());
+            }
+        });
+    }
+
+    /** Returns the samples of a key's cache, or null if the key does not count. */
+    private @Nullable SampledCache sampledCacheOf(Key key) {
+        SampledCache cache = fullScan == null ? null : sampled(key.cache());
+        return cache != null && cache.slots.contains(key.slot()) ? cache : null;
     }
 
     private @Nullable SampledCache sampled(String name) {

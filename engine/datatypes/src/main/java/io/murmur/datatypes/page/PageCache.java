@@ -57,11 +57,6 @@ final class PageCache implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        overwritten(key, current, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
         PageName name = PageKeys.nameOf(key);
         if (name != null

@@ -175,11 +175,6 @@ public final class PageSweeper implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        overwritten(key, current, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
         long firstExpiry = FlatExpiryScan.firstExpiry(key, written);
         if (firstExpiry != Cell.NEVER && !partitions.isEmpty()) {

@@ -152,11 +152,6 @@ public final class KeyWatcher implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
-        overwritten(key, current, true);
-    }
-
-    @Override
     public void overwritten(Key key, Cell written, boolean isVisible) {
         Map<NodeId, Timer> nodes = leases.isEmpty() ? null : leases.get(key);
         if (nodes == null) {
