@@ -6,7 +6,7 @@ import io.murmur.cluster.message.SyncReply.SlotDigest;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
-import io.murmur.model.Digest;
+import io.murmur.model.CellView;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
@@ -54,7 +54,7 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
     // ---- updates
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
+    public void changed(Key key, @Nullable CellView previous, Cell current) {
         int slot = key.slot();
         boolean isKnown = tree.isKnown(slot);
         if (!isKnown && rescans.isEmpty()) {
@@ -62,11 +62,11 @@ final class CachedSlotDigests implements SlotDigestProvider, CellObserver {
         }
         int factorIndex = replicas.indexOf(key.cache());
         long keyHash = KeyHash.of(key);
-        long sum = EntryHash.of(keyHash, Digest.of(current));
+        long sum = EntryHash.of(keyHash, current.version(), current.checksum());
         long entries = 1;
         long bytes = WireBytes.of(key, current);
         if (previous != null) {
-            sum -= EntryHash.of(keyHash, Digest.of(previous));
+            sum -= EntryHash.of(keyHash, previous.version(), previous.checksum());
             entries = 0;
             bytes -= WireBytes.of(key, previous);
         }

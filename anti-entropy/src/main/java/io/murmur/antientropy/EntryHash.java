@@ -20,7 +20,7 @@ final class EntryHash {
     private EntryHash() {}
 
     static long of(Key key, Digest digest) {
-        return of(KeyHash.of(key), digest);
+        return of(KeyHash.of(key), digest.version(), digest.checksum());
     }
 
     /**
@@ -28,9 +28,8 @@ final class EntryHash {
      *
      * @param keyHash the precomputed {@link KeyHash}, so that an overwrite hashes its key only once
      */
-    static long of(long keyHash, Digest digest) {
-        Version version = digest.version();
-        long hash = mix(keyHash, digest.checksum());
+    static long of(long keyHash, Version version, int checksum) {
+        long hash = mix(keyHash, checksum);
         hash = mix(hash, version.timestamp());
         hash = mix(hash, version.node().high());
         return finish(mix(hash, version.node().low()));

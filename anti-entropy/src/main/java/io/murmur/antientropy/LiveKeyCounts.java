@@ -7,7 +7,7 @@ import io.murmur.cluster.message.SyncRequest;
 import io.murmur.cluster.message.WireBytes;
 import io.murmur.cluster.scan.SteppedScan;
 import io.murmur.model.Cell;
-import io.murmur.model.ExpiredStub;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.KeyHash;
 import io.murmur.model.KeyKind;
@@ -54,14 +54,14 @@ final class LiveKeyCounts implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell current) {
+    public void changed(Key key, @Nullable CellView previous, Cell current) {
         @Nullable SlotCount[] slots = byCache.get(key.cache());
         SlotCount count = slots == null ? null : slots[key.slot()];
         if (count == null || !key.isEntry()) {
             return;
         }
         if (count.isComplete) {
-            count.replace(key, previous, current);
+            count.replace(key, previous == null ? null : previous.toCell(), current);
         } else {
             // The running scan may or may not see this change.
             invalidate(key);
@@ -251,7 +251,7 @@ final class LiveKeyCounts implements CellObserver {
         }
 
         private static long expiryOf(@Nullable Cell cell) {
-            return cell instanceof Cell.Live live ? ExpiredStub.originalExpiry(live) : 0;
+            return cell == null ? 0 : cell.originalExpiry();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.murmur.cluster;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface CellObserver {
 
     /** Called when a key's cell is replaced. The previous cell is null if the key was absent. */
-    default void changed(Key key, @Nullable Cell previous, Cell current) {
+    default void changed(Key key, @Nullable CellView previous, Cell current) {
         overwritten(key, current, true);
     }
 
@@ -42,7 +43,7 @@ public interface CellObserver {
         CellObserver first = this;
         return new CellObserver() {
             @Override
-            public void changed(Key key, @Nullable Cell previous, Cell current) {
+            public void changed(Key key, @Nullable CellView previous, Cell current) {
                 first.changed(key, previous, current);
                 other.changed(key, previous, current);
             }

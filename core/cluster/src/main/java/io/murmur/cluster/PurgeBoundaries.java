@@ -1,8 +1,8 @@
 package io.murmur.cluster;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Durability;
-import io.murmur.model.ExpiredStub;
 import io.murmur.model.Version;
 
 /**
@@ -42,15 +42,14 @@ public interface PurgeBoundaries {
      * Returns whether a cell can be purged: it is a tombstone written before the boundary, or a value that was written
      * and expired before it.
      */
-    static boolean isPurgeable(Cell cell, long purgeBoundaryMillis) {
-        return isOlder(cell, purgeBoundaryMillis)
-                && !(cell instanceof Cell.Live live && ExpiredStub.originalExpiry(live) >= purgeBoundaryMillis);
+    static boolean isPurgeable(CellView cell, long purgeBoundaryMillis) {
+        return isOlder(cell, purgeBoundaryMillis) && cell.originalExpiry() < purgeBoundaryMillis;
     }
 
     /**
      * Returns whether a cell was written before the purge boundary. Writing such a cell to an absent key has no effect.
      */
-    static boolean isOlder(Cell cell, long purgeBoundaryMillis) {
+    static boolean isOlder(CellView cell, long purgeBoundaryMillis) {
         return cell.version().wallMillis() < purgeBoundaryMillis;
     }
 

@@ -1,6 +1,7 @@
 package io.murmur.cluster;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
@@ -41,6 +42,15 @@ public interface Storage {
      */
     default ReadOutcome.@Nullable Found readFromMemory(Key key) {
         return null;
+    }
+
+    /**
+     * Returns the cell that {@link #readFromMemory} would find, without copying its value. Returns null if the caller
+     * must read the key instead, for example because it is absent.
+     */
+    default @Nullable CellView peek(Key key) {
+        ReadOutcome.Found found = readFromMemory(key);
+        return found == null ? null : found.cell();
     }
 
     /**

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * To keep the order total, a tombstone then wins over a value, and values are compared by kind and bytes. An
  * {@link ExpiredStub} is equivalent to the value that it replaced.
  */
-public sealed interface Cell {
+public sealed interface Cell extends CellView {
 
     /** The expiry time of a cell that does not expire. */
     long NEVER = Long.MAX_VALUE;
@@ -20,28 +20,41 @@ public sealed interface Cell {
     /** The latest time that still counts as an expiry. Redis clients set and read it as {@link Long#MAX_VALUE}. */
     long LATEST_EXPIRY = NEVER - 1;
 
-    Version version();
-
     /**
      * Returns the version of the write that last changed the key, or {@link Version#ZERO} if none is known. It equals
      * {@link #version} unless this cell is a {@linkplain #isRewrite rewrite}.
      */
     Version lastChange();
 
-    /**
-     * Returns whether this cell is an internal rewrite, which has a new version but is not a change for clients.
-     * Rewrites complete a Paxos round, lock or unlock the key, or protect it from eviction.
-     */
+    @Override
     default boolean isRewrite() {
         return !lastChange().equals(version());
     }
 
-    /**
-     * Returns whether the local replica stored this copy after it may have promised a higher Paxos ballot (decision
-     * 0017). Only the replica's storage keeps this flag. Messages, digests, {@link #compare} and {@code equals} ignore
-     * it.
-     */
-    boolean isUnsettled();
+    @Override
+    default int valueLength() {
+        return this instanceof Live live ? live.value.length() : -1;
+    }
+
+    @Override
+    default long originalExpiry() {
+        return this instanceof Live live ? ExpiredStub.originalExpiry(live) : Long.MIN_VALUE;
+    }
+
+    @Override
+    default int checksum() {
+        if (!(this instanceof Live live)) {
+            return 0;
+        }
+        return ExpiredStub.isStub(live)
+                ? ExpiredStub.originalChecksum(live)
+                : Digest.checksumOf(live.value.checksum(), live.value.kindCode(), live.expiresAtMillis);
+    }
+
+    @Override
+    default Cell toCell() {
+        return this;
+    }
 
     /** Returns this cell with the given {@link #isUnsettled} flag. */
     Cell withUnsettled(boolean flag);
@@ -193,13 +206,12 @@ public sealed interface Cell {
     }
 
     /** Returns whether a cell is a value that is still visible at one time, and has expired at another. */
-    static boolean expiresBetween(@Nullable Cell cell, long fromMillis, long toMillis) {
-        long expiryMillis = cell instanceof Live live ? ExpiredStub.originalExpiry(live) : NEVER;
-        return fromMillis < expiryMillis && expiryMillis <= toMillis;
+    static boolean expiresBetween(@Nullable CellView cell, long fromMillis, long toMillis) {
+        return cell != null && fromMillis < cell.originalExpiry() && cell.originalExpiry() <= toMillis;
     }
 
     /** Returns whether a cell is a value whose TTL has elapsed. An evicted value is not. */
-    static boolean hasExpired(@Nullable Cell cell, long wallMillis) {
+    static boolean hasExpired(@Nullable CellView cell, long wallMillis) {
         return expiresBetween(cell, 0, wallMillis);
     }
 

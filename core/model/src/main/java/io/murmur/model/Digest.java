@@ -12,21 +12,13 @@ public record Digest(Version version, int checksum) {
     /** Stands for an absent cell. Its version is lower than that of any cell. */
     public static final Digest ABSENT = new Digest(Version.ZERO, 0);
 
-    public static Digest of(Cell cell) {
-        if (cell instanceof Cell.Tombstone tombstone) {
-            return new Digest(tombstone.version(), 0);
-        }
-        if (cell instanceof Cell.Live live) {
-            if (ExpiredStub.isStub(live)) {
-                return new Digest(live.version(), ExpiredStub.originalChecksum(live));
-            }
-            // An empty value without expiry must not get checksum 0, which denotes a tombstone.
-            int checksum = live.value().checksum()
-                    + 31 * Long.hashCode(live.expiresAtMillis())
-                    + 1
-                    + live.value().kindCode();
-            return new Digest(live.version(), checksum);
-        }
-        throw new IllegalStateException("unknown cell type: " + cell);
+    public static Digest of(CellView cell) {
+        return new Digest(cell.version(), cell.checksum());
+    }
+
+    /** Returns the checksum of a value, given the CRC32C of its uncompressed bytes. */
+    public static int checksumOf(int crc32c, int kindCode, long expiresAtMillis) {
+        // An empty value without expiry must not get checksum 0, which denotes a tombstone.
+        return crc32c + 31 * Long.hashCode(expiresAtMillis) + 1 + kindCode;
     }
 }

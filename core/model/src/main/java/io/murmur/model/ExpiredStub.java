@@ -26,7 +26,7 @@ public final class ExpiredStub {
     public static Cell.Live of(Cell.Live expired) {
         byte[] bytes = ByteBuffer.allocate(VALUE_BYTES)
                 .putLong(originalExpiry(expired))
-                .putInt(Digest.of(expired).checksum())
+                .putInt(expired.checksum())
                 .array();
         return new Cell.Live(
                 expired.version(),
@@ -42,7 +42,7 @@ public final class ExpiredStub {
     }
 
     /** Returns the expiry time of a cell or, for a stub, of the cell that it replaced, in epoch milliseconds. */
-    public static long originalExpiry(Cell.Live cell) {
+    static long originalExpiry(Cell.Live cell) {
         return isStub(cell) ? ByteBuffer.wrap(cell.bytes()).getLong() : cell.expiresAtMillis();
     }
 
@@ -52,7 +52,7 @@ public final class ExpiredStub {
 
     /** Compares two cells of the same version, of which at least one is a stub. A stub wins over a different value. */
     static int compare(Cell.Live a, Cell.Live b) {
-        int byChecksum = Integer.compare(Digest.of(a).checksum(), Digest.of(b).checksum());
+        int byChecksum = Integer.compare(a.checksum(), b.checksum());
         return byChecksum == 0 || isStub(a) == isStub(b) ? byChecksum : Boolean.compare(isStub(a), isStub(b));
     }
 }

@@ -5,6 +5,7 @@ import io.murmur.cluster.AccessCounters;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
 import io.murmur.model.Version;
@@ -110,6 +111,12 @@ final class CellLookup {
         return slotMetadata.isDamaged(key.slot()) ? null : cached.get(key);
     }
 
+    /** Like {@link #cached}, but does not copy the value. */
+    @Nullable
+    CellView cachedView(Key key) {
+        return slotMetadata.isDamaged(key.slot()) ? null : cached.view(key);
+    }
+
     /** Selects the keys that may not enter the row cache, or none if null. Cached rows are still updated. */
     void excludeFromRowCache(@Nullable Predicate<Key> keys) {
         excluded = keys;
@@ -182,7 +189,7 @@ final class CellLookup {
                 : new Version(newest(candidates).stats().greatestTimestamp(), NodeId.GREATEST);
     }
 
-    static long minTimestamp(@Nullable Cell known) {
+    static long minTimestamp(@Nullable CellView known) {
         return known == null ? 0 : known.version().timestamp();
     }
 

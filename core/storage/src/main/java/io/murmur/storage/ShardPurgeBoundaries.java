@@ -2,6 +2,7 @@ package io.murmur.storage;
 
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Invariants;
 import io.murmur.model.Slots;
 import io.murmur.storage.compaction.TombstonePurge;
@@ -80,7 +81,7 @@ final class ShardPurgeBoundaries implements PurgeBoundaries {
      * Returns whether the cell was deleted or expired before its slot's purge boundary; see
      * {@link PurgeBoundaries#isPurgeable}.
      */
-    boolean isPurgeable(int slot, Cell cell) {
+    boolean isPurgeable(int slot, CellView cell) {
         return PurgeBoundaries.isPurgeable(cell, highestEver) && PurgeBoundaries.isPurgeable(cell, of(slot));
     }
 

@@ -6,6 +6,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Rebuild;
 import io.murmur.cluster.Storage;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Clock;
 import io.murmur.model.Durability;
 import io.murmur.model.Invariants;
@@ -237,6 +238,17 @@ final class ShardStore implements Storage {
     }
 
     @Override
+    public @Nullable CellView peek(Key key) {
+        threads.checkOnShard(index);
+        CellView cell = hasPendingWrite(key) ? null : cells.cachedView(key);
+        if (cell == null || visibility.isHidden(key, cell)) {
+            return null;
+        }
+        counters.increment(StoreCounter.ROW_CACHE_HITS);
+        return cell;
+    }
+
+    @Override
     public boolean hasPendingWrite(Key key) {
         return log.isInFlight(key) || lateWrites.isInFlight(key);
     }
@@ -426,7 +438,7 @@ final class ShardStore implements Storage {
 
     private void apply(LogBatch.QueuedWrite write, long segment) {
         Key key = write.key();
-        Cell cached = cells.cached(key);
+        CellView cached = cells.cachedView(key);
         if (Invariants.EXPENSIVE && cached != null) {
             Cell unflushed = memtables.get(key);
             Invariants.check(
@@ -435,11 +447,11 @@ final class ShardStore implements Storage {
                     key,
                     cached.version());
         }
-        if (cached != null && Cell.compare(cached, write.cell()) >= 0) {
-            write.callback().accept(storedOutcome(key, cached));
+        if (cached != null && !isOlder(cached, write.cell())) {
+            write.callback().accept(storedOutcome(key, cached.toCell()));
             return;
         }
-        Cell previous = cached == null && observer != null ? memtables.get(key) : cached;
+        CellView previous = cached == null && observer != null ? memtables.get(key) : cached;
         Cell merged = memtables.write(key, write.cell(), segment);
         if (RangeTombstone.isKey(key) && clears.add(key, merged)) {
             onCleared(key, RangeTombstone.isEviction(key, merged.version()));
@@ -450,7 +462,7 @@ final class ShardStore implements Storage {
                 : List.of();
         scans.onKeyChanged(key);
         boolean isNewest = cached != null || CellLookup.areAllOlderThan(candidates, CellLookup.minTimestamp(merged));
-        if (observer != null && (previous == null || Cell.compare(previous, merged) < 0)) {
+        if (observer != null && (previous == null || isOlder(previous, merged))) {
             boolean isIntact = !slotMetadata.isDamaged(key.slot());
             if (isIntact && candidates.isEmpty()) {
                 visibility.notifyObserver(observer, key, previous, merged);
@@ -468,12 +480,16 @@ final class ShardStore implements Storage {
         }
     }
 
+    private static boolean isOlder(CellView stored, Cell written) {
+        return written.version().isAfter(stored.version()) || Cell.compare(stored.toCell(), written) < 0;
+    }
+
     /**
      * Replaces a key's cell in the row cache. A value that replaces a cleared one counts as new, unless it is a renewal
      * that the eviction has overtaken. A renewal resets the use count, unless it arrives late: most of the counted
      * reads have then followed it, and this replica may be about to evict values of its age.
      */
-    private void cache(Key key, @Nullable Cell previous, Cell newest) {
+    private void cache(Key key, @Nullable CellView previous, Cell newest) {
         AccessCounters.AccessCount uses = null;
         if (previous != null && newest.isRewrite()) {
             boolean isLate = clock.wallMillis() - newest.version().wallMillis() > LATE_RENEWAL_MILLIS;

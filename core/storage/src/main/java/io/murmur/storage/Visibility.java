@@ -5,6 +5,7 @@ import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.storage.compaction.RangeTombstoneIndex;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ final class Visibility {
     }
 
     /** Returns whether a key's merged cell is purged or cleared. */
-    boolean isHidden(Key key, Cell newest) {
+    boolean isHidden(Key key, CellView newest) {
         return purgeBoundaries.isPurgeable(key.slot(), newest) || clears.hides(key, newest);
     }
 
@@ -73,8 +74,8 @@ final class Visibility {
     }
 
     /** Notifies an observer of the visible effect of replacing a key's merged cell with a newer one. */
-    void notifyObserver(CellObserver observer, Key key, @Nullable Cell previous, Cell current) {
-        Cell visible = previous == null || isHidden(key, previous) ? null : previous;
+    void notifyObserver(CellObserver observer, Key key, @Nullable CellView previous, Cell current) {
+        CellView visible = previous == null || isHidden(key, previous) ? null : previous;
         if (!isHidden(key, current)) {
             observer.changed(key, visible, current);
         } else if (visible != null) {

@@ -15,6 +15,7 @@ import io.murmur.cluster.Storage.StorageFault;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.fixtures.Seeds;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
@@ -290,7 +291,7 @@ class DamageTest {
         bench.start();
         bench.store.observe(0, new CellObserver() {
             @Override
-            public void changed(Key key, @Nullable Cell previous, Cell now) {}
+            public void changed(Key key, @Nullable CellView previous, Cell now) {}
 
             @Override
             public void overwritten(Key key, Cell written, boolean isRead) {}

@@ -9,6 +9,7 @@ import io.murmur.cluster.CellObserver;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
@@ -36,12 +37,12 @@ class ObserverTest {
         private int ranges;
 
         @Override
-        public void changed(Key key, @Nullable Cell previous, Cell now) {
+        public void changed(Key key, @Nullable CellView previous, Cell now) {
             changes++;
             if (!unknown.contains(key)) {
-                assertThat(previous).isEqualTo(cells.get(key));
+                assertThat(previous == null ? null : previous.toCell()).isEqualTo(cells.get(key));
             }
-            assertThat(now).isNotEqualTo(previous);
+            assertThat(now).isNotEqualTo(previous == null ? null : previous.toCell());
             unknown.remove(key);
             cells.put(key, now);
         }

@@ -11,6 +11,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -312,7 +313,7 @@ class PurgeTest {
         List<String> events = new ArrayList<>();
         bench.store.observe(0, new CellObserver() {
             @Override
-            public void changed(Key key, @Nullable Cell previous, Cell now) {
+            public void changed(Key key, @Nullable CellView previous, Cell now) {
                 events.add(previous == null ? "new" : "changed");
             }
 

@@ -8,6 +8,7 @@ import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.cluster.Storage.ScanOutcome;
 import io.murmur.cluster.Storage.WriteOutcome;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Durability;
 import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
@@ -84,6 +85,10 @@ public abstract class StorageContract {
             storage.prefetch(List.of(key, key(0)));
             // The synchronous fast path must agree with the regular read.
             ReadOutcome.Found atOnce = storage.readFromMemory(key);
+            CellView view = storage.peek(key);
+            if (view != null && !new ReadOutcome.Found(view.toCell()).equals(found)) {
+                atOnce = new ReadOutcome.Found(view.toCell());
+            }
             callback.accept(atOnce == null || atOnce.equals(found) ? found : atOnce);
         }));
         assertThat(outcome).isInstanceOf(ReadOutcome.Found.class);
@@ -195,6 +200,7 @@ public abstract class StorageContract {
                 storage.write(key(2), live(last, 10), Durability.INTERVAL, merged -> {});
                 storage.write(key(1), live(last, 10), Durability.INTERVAL, merged -> {});
                 assertThat(storage.readFromMemory(key(1))).isNull();
+                assertThat(storage.peek(key(1))).isNull();
                 storage.prefetch(List.of(key(1), key(2)));
                 storage.read(key(1), callback);
             });

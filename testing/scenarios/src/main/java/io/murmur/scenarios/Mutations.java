@@ -13,6 +13,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.TransactionMessage.Contention;
 import io.murmur.engine.Engine;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Consistency;
 import io.murmur.model.Durability;
 import io.murmur.model.Key;
@@ -191,7 +192,7 @@ final class Mutations {
     static CellObserver reporting(CellObserver observer, CellChange replacement) {
         return new CellObserver() {
             @Override
-            public void changed(Key key, @Nullable Cell previous, Cell now) {
+            public void changed(Key key, @Nullable CellView previous, Cell now) {
                 replacement.changed(key, previous, now);
             }
 
@@ -276,7 +277,7 @@ final class Mutations {
 
     /** Replaces {@link CellObserver#changed(Key, Cell, Cell)}. */
     interface CellChange {
-        void changed(Key key, @Nullable Cell previous, Cell now);
+        void changed(Key key, @Nullable CellView previous, Cell now);
     }
 
     /** A message that a node sends, and its connection. */

@@ -17,6 +17,7 @@ import io.murmur.datatypes.page.PageSettings;
 import io.murmur.datatypes.page.RootSteps;
 import io.murmur.datatypes.tree.StoredRoot;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Consistency;
 import io.murmur.model.Key;
 import io.murmur.model.SystemCache;
@@ -278,7 +279,7 @@ final class PageMutants {
         CellObserver mutateSweepObserver(CellObserver observer) {
             return new CellObserver() {
                 @Override
-                public void changed(Key key, @Nullable Cell previous, Cell current) {
+                public void changed(Key key, @Nullable CellView previous, Cell current) {
                     overwritten(key, current, true);
                 }
 

@@ -13,6 +13,7 @@ import io.murmur.cluster.message.PeerRequest;
 import io.murmur.cluster.message.SyncReply;
 import io.murmur.cluster.message.SyncRequest;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Clock;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -55,7 +56,7 @@ final class RepairMutants {
         CellObserver mutateObserver(CellObserver observer) {
             return new CellObserver() {
                 @Override
-                public void changed(Key key, @Nullable Cell previous, Cell now) {
+                public void changed(Key key, @Nullable CellView previous, Cell now) {
                     if (previous == null) {
                         observer.changed(key, null, now);
                     }

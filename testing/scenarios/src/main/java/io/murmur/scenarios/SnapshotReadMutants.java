@@ -10,6 +10,7 @@ import io.murmur.cluster.message.ClockMessage;
 import io.murmur.cluster.message.PeerReply;
 import io.murmur.cluster.message.Uptime;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.protocol.Message;
 import io.murmur.simulation.Envelopes;
@@ -67,7 +68,7 @@ final class SnapshotReadMutants {
         CellObserver mutateLastChangeObserver(CellObserver observer) {
             return new CellObserver() {
                 @Override
-                public void changed(Key key, @Nullable Cell previous, Cell current) {
+                public void changed(Key key, @Nullable CellView previous, Cell current) {
                     observer.changed(key, previous, current);
                 }
 

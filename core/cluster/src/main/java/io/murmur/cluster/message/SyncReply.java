@@ -5,7 +5,6 @@ import static io.murmur.protocol.schema.WireLimits.MAX_ELEMENTS;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Digest;
-import io.murmur.model.ExpiredStub;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.model.TypedValue;
@@ -207,7 +206,7 @@ public sealed interface SyncReply extends PeerMessage, Message.Reply {
         public static Head of(KeyedCell entry) {
             if (entry.cell() instanceof Cell.Live live) {
                 boolean needsRead = TypedValue.dependsOnOtherKeys(live);
-                return new Head(entry.key(), live.version(), ExpiredStub.originalExpiry(live), needsRead);
+                return new Head(entry.key(), live.version(), live.originalExpiry(), needsRead);
             }
             return new Head(entry.key(), entry.cell().version(), 0, false);
         }

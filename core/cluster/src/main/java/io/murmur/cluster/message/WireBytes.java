@@ -3,7 +3,7 @@ package io.murmur.cluster.message;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.message.SyncReply.Head;
 import io.murmur.cluster.message.SyncReply.KeyDigest;
-import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 
 /** Estimates upper bounds for the encoded sizes of keys, cells and replies, in bytes. */
@@ -33,14 +33,11 @@ public final class WireBytes {
         return of(entry.key(), entry.cell());
     }
 
-    public static long of(Key key, Cell cell) {
+    public static long of(Key key, CellView cell) {
         return of(key)
                 + FINGERPRINT
                 + (cell.isRewrite() ? FINGERPRINT : 0)
-                + switch (cell) {
-                    case Cell.Live live -> EXPIRY_AND_LENGTH + live.value().length();
-                    case Cell.Tombstone ignored -> 0;
-                };
+                + (cell.valueLength() < 0 ? 0 : EXPIRY_AND_LENGTH + cell.valueLength());
     }
 
     public static long of(KeyDigest key) {

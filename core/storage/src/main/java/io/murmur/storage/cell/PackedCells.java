@@ -1,6 +1,10 @@
 package io.murmur.storage.cell;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
+import io.murmur.model.Checksums;
+import io.murmur.model.Digest;
+import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
@@ -277,6 +281,67 @@ public final class PackedCells {
                 TypedValue.of(kindCode(packed, state), bytes),
                 layout == REWRITE ? version(packed, LAST_CHANGE_AT) : version,
                 isUnsettled);
+    }
+
+    /** Returns a view of a record's cell, which is valid until the record is modified. */
+    public CellView view(Object record) {
+        return record instanceof byte[] packed
+                        && layout(state(packed)) != TOMBSTONE
+                        && TypedValue.Kind.of(kindCode(packed, state(packed))) != TypedValue.Kind.EXPIRED_STUB
+                ? new ValueView(packed)
+                : cell(record);
+    }
+
+    /** The view of a packed value. */
+    private final class ValueView implements CellView {
+        private final byte[] packed;
+        private final Version version;
+
+        ValueView(byte[] packed) {
+            this.packed = packed;
+            this.version = PackedCells.this.version(packed, 0);
+        }
+
+        private byte[] record() {
+            Invariants.check((long) LONG.get(packed, 0) == version.timestamp(), "the record of a view has changed");
+            return packed;
+        }
+
+        @Override
+        public Version version() {
+            return version;
+        }
+
+        @Override
+        public boolean isRewrite() {
+            return layout(state(record())) == REWRITE;
+        }
+
+        @Override
+        public boolean isUnsettled() {
+            return (state(record()) & UNSETTLED) != 0;
+        }
+
+        @Override
+        public int valueLength() {
+            return PackedCells.valueLength(state(record()));
+        }
+
+        @Override
+        public long originalExpiry() {
+            return layout(state(record())) == LIVE ? Cell.NEVER : (long) LONG.get(packed, BODY_AT);
+        }
+
+        @Override
+        public int checksum() {
+            int crc = Checksums.crc32c(packed, keyEnd(packed), keyEnd(packed) + valueLength());
+            return Digest.checksumOf(crc, kindCode(packed, state(record())), originalExpiry());
+        }
+
+        @Override
+        public Cell toCell() {
+            return cell(record());
+        }
     }
 
     /** Returns the version of a record's cell, without copying its value. */

@@ -2,7 +2,6 @@ package io.murmur.storage.cell;
 
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
-import io.murmur.model.ExpiredStub;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -24,10 +23,7 @@ public record TombstoneTimes(long count, long oldest, short[] slots, long[] dele
      * {@link #NEVER} for a value without a TTL.
      */
     public static long deletionTimeOf(Cell cell) {
-        return switch (cell) {
-            case Cell.Tombstone tombstone -> tombstone.version().wallMillis();
-            case Cell.Live live -> Math.max(live.version().wallMillis(), ExpiredStub.originalExpiry(live));
-        };
+        return Math.max(cell.version().wallMillis(), cell.originalExpiry());
     }
 
     /** Estimates how many cells were deleted or expired before their slot's purge boundary. */

@@ -4,6 +4,7 @@ import io.murmur.cluster.RangeTombstones;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.cluster.Storage.ReadOutcome;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.model.Slots;
@@ -96,7 +97,7 @@ public final class RangeTombstoneIndex implements RangeTombstones {
     }
 
     /** Returns whether a range tombstone hides the cell. */
-    public boolean hides(Key key, Cell cell) {
+    public boolean hides(Key key, CellView cell) {
         return hides(key, cell.version());
     }
 

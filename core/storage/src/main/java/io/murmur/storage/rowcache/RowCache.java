@@ -2,6 +2,7 @@ package io.murmur.storage.rowcache;
 
 import io.murmur.cluster.AccessCounters;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
@@ -96,12 +97,23 @@ public final class RowCache {
 
     /** Returns a key's cell and counts a use, or returns null if it is not cached. */
     public @Nullable Cell get(Key key) {
+        Object record = use(key);
+        return record == null ? null : records.cell(record);
+    }
+
+    /** Like {@link #get}, but returns a view that is valid until this cache is used again. */
+    public @Nullable CellView view(Key key) {
+        Object record = use(key);
+        return record == null ? null : records.view(record);
+    }
+
+    private @Nullable Object use(Key key) {
         int row = index.find(key);
         if (row == Slabs.NONE) {
             return null;
         }
         rows.recordUse(row);
-        return records.cell(rows.record(row));
+        return rows.record(row);
     }
 
     /** Returns the version of a key's cell without counting a use, or null if it is not cached. */

@@ -1,9 +1,14 @@
 package io.murmur.storage.cell;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Compression;
+import io.murmur.model.Digest;
+import io.murmur.model.ExpiredStub;
+import io.murmur.model.InvariantError;
 import io.murmur.model.Key;
 import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
@@ -38,6 +43,35 @@ class PackedCellsTest {
                 }
             }
         }
+    }
+
+    @Test
+    void viewAgreesWithCell() {
+        List<Cell> cells = new ArrayList<>(cells());
+        Cell.Live hash = new Cell.Live(Version.ZERO, 7, new TypedValue(TypedValue.Kind.HASH, new byte[] {1, 2}));
+        cells.addAll(List.of(hash, hash.withUnsettled(true), ExpiredStub.of(hash)));
+        for (Cell cell : cells) {
+            CellView view = records.view(records.of(Key.of("default", "key"), cell));
+
+            assertThat(Digest.of(view)).isEqualTo(Digest.of(cell));
+            assertThat(view.isRewrite()).isEqualTo(cell.isRewrite());
+            assertThat(view.isUnsettled()).isEqualTo(cell.isUnsettled());
+            assertThat(view.valueLength()).isEqualTo(cell.valueLength());
+            assertThat(view.originalExpiry()).isEqualTo(cell.originalExpiry());
+            assertThat(view.toCell()).isEqualTo(cell);
+        }
+    }
+
+    @Test
+    void viewOfOverwrittenRecordFailsCheck() {
+        Key key = Key.of("default", "key");
+        TypedValue value = TypedValue.string(new byte[10]);
+        Object record = records.of(key, new Cell.Live(Version.ZERO, Cell.NEVER, value));
+        CellView view = records.view(record);
+
+        records.overwrite(record, key, new Cell.Live(Version.ZERO.later(1), Cell.NEVER, value));
+
+        assertThatThrownBy(view::checksum).isInstanceOf(InvariantError.class);
     }
 
     @Test

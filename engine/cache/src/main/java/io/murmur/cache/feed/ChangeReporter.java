@@ -12,6 +12,7 @@ import io.murmur.cluster.message.TrackingMessage.StoredCell;
 import io.murmur.cluster.wire.PackedChanges;
 import io.murmur.model.CacheSettings;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Digest;
 import io.murmur.model.Key;
 import io.murmur.model.NodeId;
@@ -128,14 +129,14 @@ public final class ChangeReporter implements CellObserver {
     }
 
     @Override
-    public void changed(Key key, @Nullable Cell previous, Cell now) {
+    public void changed(Key key, @Nullable CellView previous, Cell now) {
         if (subscriptions.isEmpty()) {
             return;
         }
         cancelLockTimer(key);
         if (previous != null && !now.version().isAfter(previous.version())) {
             changed(key.slot(), key.slot());
-        } else if (!now.isRewrite() || differs(previous, now)) {
+        } else if (!now.isRewrite() || differs(previous == null ? null : previous.toCell(), now)) {
             report(key, now, true, subscription -> true);
         } else {
             changed(key.slot(), key.slot());

@@ -143,7 +143,7 @@ record KeyJson(Key key, CacheSettings cache, ReplicaInspector.Result seen, long 
                 if (live.expiresAtMillis() == Cell.NEVER) {
                     line.putNull("expires");
                 } else {
-                    line.put("expires", formatTime(ExpiredStub.originalExpiry(live)));
+                    line.put("expires", formatTime(live.originalExpiry()));
                     line.put("expired", live.expiresAtMillis() <= nowMillis);
                 }
             }
