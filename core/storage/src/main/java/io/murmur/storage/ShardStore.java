@@ -80,6 +80,7 @@ final class ShardStore implements Storage {
     private final GrowthRule growth;
     private final Memtables memtables;
     private final CellLookup cells;
+    private final AccessCounters uses;
     private final Flush flush;
     private final ShardLog log;
     private final LateWrites lateWrites;
@@ -135,6 +136,7 @@ final class ShardStore implements Storage {
                 reads,
                 slotMetadata,
                 counters);
+        this.uses = new RowCacheUses(cells, clears, shardExecutor);
         this.flush = new Flush(index, memtables, tables, clears, threads, jobs, counters);
         this.log = new ShardLog(index, threads, settings.maxPendingBytes(), this::updateOldestNeeded);
         this.lateWrites = new LateWrites(shardExecutor);
@@ -275,7 +277,7 @@ final class ShardStore implements Storage {
 
     @Override
     public AccessCounters uses() {
-        return new RowCacheUses(cells, clears, shardExecutor);
+        return uses;
     }
 
     /**
@@ -490,16 +492,16 @@ final class ShardStore implements Storage {
      * reads have then followed it, and this replica may be about to evict values of its age.
      */
     private void cache(Key key, @Nullable CellView previous, Cell newest) {
-        AccessCounters.AccessCount uses = null;
+        AccessCounters.AccessCount count = null;
         if (previous != null && newest.isRewrite()) {
             boolean isLate = clock.wallMillis() - newest.version().wallMillis() > LATE_RENEWAL_MILLIS;
-            uses = isLate ? cells.rowCache().uses(key) : null;
+            count = isLate ? cells.rowCache().uses(key) : null;
         } else if (previous != null && clears.hides(key, previous)) {
-            uses = AccessCounters.AccessCount.never(key);
+            count = AccessCounters.AccessCount.never(key);
         }
         cells.cache(key, newest);
-        if (uses != null) {
-            cells.rowCache().setUses(new AccessCounters.AccessCount(key, uses.uses(), newest.isRewrite()));
+        if (count != null) {
+            cells.rowCache().setUses(new AccessCounters.AccessCount(key, count.uses(), newest.isRewrite()));
         }
     }
 

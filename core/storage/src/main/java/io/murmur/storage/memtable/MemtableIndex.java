@@ -134,17 +134,14 @@ final class MemtableIndex {
 
     /** Prefetches the records of these keys into the CPU cache. */
     void prefetch(List<Key> keys) {
-        int[] slots = new int[keys.size()];
-        for (int i = 0; i < slots.length; i++) {
-            slots[i] = keys.get(i).slot();
-        }
         long sum = 0;
-        for (int slot : slots) {
+        Object[] matches = new Object[keys.size()];
+        for (int i = 0; i < matches.length; i++) {
+            int slot = keys.get(i).slot();
             sum += hashes[slot][0] + unsorted[slot].length;
         }
-        Object[] matches = new Object[slots.length];
-        for (int i = 0; i < slots.length; i++) {
-            matches[i] = unsorted[slots[i]][nextHashMatch(keys.get(i), 0)];
+        for (int i = 0; i < matches.length; i++) {
+            matches[i] = unsorted[keys.get(i).slot()][nextHashMatch(keys.get(i), 0)];
         }
         for (Object record : matches) {
             sum += PackedCells.prefetch(record);

@@ -118,12 +118,9 @@ final class RowCacheIndex {
      * nothing else, so that the CPU overlaps its cache misses.
      */
     int[] guess(List<Key> keys) {
-        long[] spreads = new long[keys.size()];
-        for (int i = 0; i < spreads.length; i++) {
-            spreads[i] = spread(keys.get(i).hashCode());
-        }
         long sum = 0;
-        for (long spread : spreads) {
+        for (int i = 0; i < keys.size(); i++) {
+            long spread = spread(keys.get(i).hashCode());
             Segment segment = segment(spread);
             int one = bucket(spread);
             int other = otherBucket(spread);
@@ -133,9 +130,9 @@ final class RowCacheIndex {
                     + segment.addresses[other * BUCKET_SIZE];
         }
         prefetchSink += sum;
-        int[] guessed = new int[spreads.length];
-        for (int i = 0; i < spreads.length; i++) {
-            guessed[i] = guess(spreads[i]);
+        int[] guessed = new int[keys.size()];
+        for (int i = 0; i < guessed.length; i++) {
+            guessed[i] = guess(spread(keys.get(i).hashCode()));
         }
         return guessed;
     }
