@@ -140,19 +140,13 @@ public final class PackedCells {
         return new Unpacked(key, cell);
     }
 
-    /** Overwrites a record in place if the key's new cell {@link #fits}, and returns whether it did. */
-    public boolean overwrite(Object record, Key key, Cell cell) {
-        return record instanceof byte[] packed
-                && fits(packedLength(key, cell), packed.length)
-                && pack(packed, key, cell);
-    }
-
     /**
-     * Returns whether a record of this length can reuse an allocation. Up to a quarter may be wasted, so that small
-     * changes in length need no new allocation.
+     * Overwrites a record in place unless the key's new cell is longer, and returns whether it did. The record keeps its
+     * size, because a transaction's intent and a much shorter value often alternate.
      */
-    public static boolean fits(int length, int capacity) {
-        return length >= 0 && length <= capacity && capacity - length <= capacity / 4;
+    public boolean overwrite(Object record, Key key, Cell cell) {
+        int length = packedLength(key, cell);
+        return record instanceof byte[] packed && length >= 0 && length <= packed.length && pack(packed, key, cell);
     }
 
     /** Returns whether a record and a cell have equal values, ignoring versions. */

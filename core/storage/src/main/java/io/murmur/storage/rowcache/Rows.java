@@ -144,7 +144,10 @@ final class Rows implements RowCacheIndex.Keys {
 
     /** Overwrites a row in place if the key's new cell has a similar length, and returns whether it did. */
     boolean overwrite(int row, Key key, Cell cell) {
-        if (hasFlag(row, ON_HEAP) || !PackedCells.fits(PackedCells.packedLength(key, cell), slabs.capacity(row))) {
+        int length = PackedCells.packedLength(key, cell);
+        int capacity = slabs.capacity(row);
+        // Up to a quarter may be wasted, so that small changes in length need no new row.
+        if (hasFlag(row, ON_HEAP) || length > capacity || length < capacity - capacity / 4) {
             return false;
         }
         // Renewing an unchanged value so that it survives eviction does not count as a use.

@@ -40,7 +40,7 @@ class MemtableTest {
         assertThat(table.get(KEY)).isEqualTo(newer);
         assertThat(other.get(KEY)).isEqualTo(newer);
         assertThat(table.size()).isEqualTo(1);
-        assertThat(table.bytes()).isEqualTo(other.bytes());
+        assertThat(table.bytes() - other.bytes()).as("the reused record").isEqualTo(990);
         assertThat(table.largestCellBytes()).isEqualTo(older.weightBytes());
         assertThat(other.largestCellBytes()).isEqualTo(newer.weightBytes());
     }
