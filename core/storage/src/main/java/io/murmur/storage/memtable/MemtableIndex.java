@@ -4,10 +4,10 @@ import com.google.common.collect.Iterators;
 import io.murmur.model.Key;
 import io.murmur.model.Slots;
 import io.murmur.storage.cell.PackedCells;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -35,6 +35,7 @@ final class MemtableIndex {
             Collections.nCopies(Slots.COUNT, NO_RECORDS).toArray(Object[][]::new);
 
     private final PackedCells records;
+    private final Comparator<Object> byKey;
 
     /** Per slot: the number of unsorted records at index 0, followed by their hashes. */
     private final int[][] hashes = EMPTY_HASHES.clone();
@@ -51,6 +52,7 @@ final class MemtableIndex {
 
     MemtableIndex(PackedCells records) {
         this.records = records;
+        this.byKey = records::compareRecords;
     }
 
     /** Returns the record of a key; null when there is none. */
@@ -116,8 +118,8 @@ final class MemtableIndex {
         unsorted[slot] = NO_RECORDS;
     }
 
-    private List<Object> unsortedOf(int slot) {
-        return Arrays.asList(unsorted[slot]).subList(1, hashes[slot][0] + 1);
+    private Object[] unsortedOf(int slot) {
+        return Arrays.copyOfRange(unsorted[slot], 1, hashes[slot][0] + 1);
     }
 
     /** Replaces the existing record of a key. */
@@ -158,21 +160,16 @@ final class MemtableIndex {
     /** Returns a slot's records in key order, starting after the given key of that slot if it is not null. */
     Iterator<Object> inOrder(int slot, @Nullable Key after) {
         SortedRecords older = sorted[slot];
-        if (older == null && hashes[slot][0] == 0) {
-            return Collections.emptyIterator();
-        }
-        List<Object> newer = new ArrayList<>(unsortedOf(slot));
+        Object[] newer = unsortedOf(slot);
         for (Object record : newer) {
             prefetchSink += PackedCells.prefetch(record);
         }
-        if (after != null) {
-            newer.removeIf(record -> records.compareKeys(record, after) <= 0);
-        }
-        newer.sort(records::compareRecords);
+        Arrays.sort(newer, byKey);
+        Iterator<Object> rest = after == null
+                ? Iterators.forArray(newer)
+                : Iterators.filter(Iterators.forArray(newer), record -> records.compareKeys(record, after) > 0);
         return older == null
-                ? newer.iterator()
-                : Iterators.mergeSorted(
-                        List.of(newer.iterator(), after == null ? older.all() : older.after(after)),
-                        records::compareRecords);
+                ? rest
+                : Iterators.mergeSorted(List.of(rest, after == null ? older.all() : older.after(after)), byKey);
     }
 }

@@ -27,6 +27,8 @@ final class PagedVolume extends Volume {
      */
     static final int MAX_PAGES = 8;
 
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
     private final Path path;
     private final FileChannel channel;
 
@@ -48,16 +50,17 @@ final class PagedVolume extends Volume {
                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
-    /** Processes the part of a byte range that lies in one page. */
-    private interface PageVisitor {
-        void visit(byte[] page, int from, int done, int count);
-    }
-
-    private void forEachPart(long offset, int bytes, PageVisitor visitor) {
-        for (int done = 0; done < bytes; ) {
+    /** Copies a range of the file from or to an array. */
+    private void copy(long offset, byte[] bytes, int start, int size, boolean isWrite) {
+        for (int done = 0; done < size; ) {
+            byte[] page = page((offset + done) / PAGE_BYTES);
             int from = (int) ((offset + done) % PAGE_BYTES);
-            int count = Math.min(bytes - done, PAGE_BYTES - from);
-            visitor.visit(page((offset + done) / PAGE_BYTES), from, done, count);
+            int count = Math.min(size - done, PAGE_BYTES - from);
+            if (isWrite) {
+                System.arraycopy(bytes, start + done, page, from, count);
+            } else {
+                System.arraycopy(page, from, bytes, start + done, count);
+            }
             done += count;
         }
     }
@@ -135,27 +138,26 @@ final class PagedVolume extends Volume {
 
     @Override
     public void putData(long offset, byte[] bytes, int start, int size) {
-        forEachPart(
-                offset, size, (page, from, done, count) -> System.arraycopy(bytes, start + done, page, from, count));
+        copy(offset, bytes, start, size, true);
     }
 
     @Override
-    public void putData(long offset, ByteBuffer bytes) {
-        forEachPart(offset, bytes.remaining(), (page, from, done, count) -> bytes.get(page, from, count));
+    public void putData(long offset, ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        putData(offset, bytes, 0, bytes.length);
     }
 
     @Override
     public void getData(long offset, byte[] bytes, int start, int size) {
-        forEachPart(
-                offset, size, (page, from, done, count) -> System.arraycopy(page, from, bytes, start + done, count));
+        copy(offset, bytes, start, size, false);
     }
 
     @Override
     public void clear(long start, long end) {
-        forEachPart(
-                start,
-                Math.toIntExact(end - start),
-                (page, from, done, count) -> Arrays.fill(page, from, from + count, (byte) 0));
+        for (long at = start; at < end; at += PAGE_BYTES) {
+            putData(at, ZEROS, 0, (int) Math.min(end - at, PAGE_BYTES));
+        }
     }
 
     @Override
