@@ -6,7 +6,14 @@ import io.murmur.client.Cache;
 import io.murmur.client.MurmurClient;
 import io.murmur.fixtures.RespClient;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -77,6 +84,57 @@ class RespWatchTest {
             cache.put("k", "mine");
             assertThat(commit(watcher)).isEqualTo("nil");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            false | WATCH version
+            true  | WATCH version
+            false | WATCH other version
+            false | WATCH other; WATCH version
+            false | WATCH version; UNWATCH; WATCH version
+            false | WATCH version; RESET; WATCH version
+            """)
+    void watchGuardsPipelinedReadOfAnotherKey(boolean usesClusterPort, String watch) throws Exception {
+        List<Callable<Integer>> clients = new ArrayList<>();
+        for (String name : List.of("a", "a", "a", "b", "b", "b")) {
+            Node node = CLUSTER.get().node(name);
+            clients.add(() -> increment(usesClusterPort ? node.clusterModePort() : node.respPort(), watch));
+        }
+        try (RespClient checker = connect("a");
+                ExecutorService threads = Executors.newFixedThreadPool(clients.size())) {
+            checker.run("SET count 0");
+            int acknowledged = 0;
+            for (Future<Integer> client : threads.invokeAll(clients)) {
+                acknowledged += client.get();
+            }
+
+            assertThat(acknowledged).isPositive();
+            assertThat(checker.call("GET", "count")).isEqualTo(String.valueOf(acknowledged));
+        }
+    }
+
+    /** Sends the commands and a GET in one packet before each transaction, and returns the number of commits. */
+    private static int increment(int port, String watch) throws IOException {
+        int commits = 0;
+        try (RespClient client = new RespClient(port)) {
+            for (int attempt = 0; attempt < 20; attempt++) {
+                long count = Long.parseLong(String.valueOf(lastReply(client, watch + "; GET count")));
+                Object replies = lastReply(client, "MULTI; SET count " + (count + 1) + "; INCR version; EXEC");
+                if (replies != null) {
+                    assertThat(replies).isInstanceOf(List.class);
+                    commits++;
+                }
+            }
+        }
+        return commits;
+    }
+
+    private static @Nullable Object lastReply(RespClient client, String commands) throws IOException {
+        return client.pipeline(Stream.of(commands.split("; "))
+                        .map(command -> List.of(command.split(" ")))
+                        .toList())
+                .getLast();
     }
 
     @Test

@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves one Redis client. Replies are sent in request order, many per write. Pipelined commands run concurrently where
  * the client cannot observe the difference: a command waits for earlier commands on the same key unless both only read,
- * and a command without keys runs exclusively. Commands that would wait for each other's commits share one
- * ({@link CommandBatcher}). Confined to the connection's event loop.
+ * and {@code WATCH} and commands without keys run exclusively. Commands that would wait for each other's commits share
+ * one ({@link CommandBatcher}). Confined to the connection's event loop.
  *
  * <p>Memory use is bounded (invariant 9). No command starts while the output buffer is full, the pipeline is at its
  * limit, or a conflicting command is in flight. The connection then stops reading, so TCP applies backpressure.

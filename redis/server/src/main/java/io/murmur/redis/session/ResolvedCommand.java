@@ -30,9 +30,15 @@ public record ResolvedCommand(
         this(command, request, levels, cache, cache, keyHashes, command.handler());
     }
 
-    /** Returns whether the command must not run concurrently with other commands of its connection. */
+    /**
+     * Returns whether the command must not run concurrently with other commands of its connection. That includes each
+     * command that controls a transaction, such as {@code WATCH}, which must guard later reads of any key.
+     */
     public boolean isExclusive() {
-        return keyHashes.length == 0 || !command.keys().coversAllKeys() || command.has(Command.Flag.BLOCKING);
+        return keyHashes.length == 0
+                || !command.keys().coversAllKeys()
+                || command.has(Command.Flag.BLOCKING)
+                || command.has(Command.Flag.NOT_QUEUED);
     }
 
     /**

@@ -472,6 +472,35 @@ class CommandBatcherTest {
         assertThat(commitAll()).containsExactly("transact", "put", "update", "get");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"get a", "get b", "mget b c", "set b 1", "incr b\nincr b", "watch b"})
+    void watchCompletesBeforeLaterCommandsStart(String later) {
+        for (String watch : List.of("watch a", "watch c a d")) {
+            send(watch, later);
+            assertThat(inFlight()).containsExactly("updateEach");
+            assertThat(commitAll()).hasSize(2);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get a", "get b", "set b 1", "incr b\nincr b", "watch b"})
+    void watchStartsAfterEarlierCommands(String earlier) {
+        send(earlier, "watch a");
+
+        assertThat(inFlight()).hasSize(1);
+        assertThat(commitAll()).hasSize(2).endsWith("updateEach");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"unwatch", "multi\ndiscard", "multi\nexec"})
+    void pipelinedCommandEndsOnlyEarlierWatches(String end) {
+        run("watch a", end, "watch b");
+
+        assertThat(run("incr a", "multi", "ping", "exec")).endsWith("*1|+OK|");
+        run("watch a", end, "watch b");
+        assertThat(run("incr b", "multi", "ping", "exec")).endsWith("*-1|");
+    }
+
     @Test
     void queuedCommandsAndWatchAreNotBatched() {
         assertThat(run("incr a", "watch a", "multi", "incr a", "incr a", "exec", "incr a"))

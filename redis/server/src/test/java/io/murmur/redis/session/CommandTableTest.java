@@ -33,6 +33,15 @@ class CommandTableTest {
                         .contains(row.has(Flag.WRITE) ? Permission.WRITE : Permission.READ));
     }
 
+    /** A pipeline runs a command with keys concurrently with others, unless it is {@link Flag#NOT_QUEUED}. */
+    @Test
+    void commandsWithKeysThatChangeTheConnectionAreBarriers() {
+        assertThat(CommandTable.rows())
+                .filteredOn(row -> row.keys().hasKeys() && row.has(Flag.NOSCRIPT) && !row.isScript())
+                .isNotEmpty()
+                .allMatch(row -> row.has(Flag.NOT_QUEUED));
+    }
+
     @Test
     void subcommandsFollowTheirContainer() {
         assertThat(CommandTable.rows())
