@@ -53,7 +53,9 @@ public final class KeyWaiters {
         boolean[] mayTake = {true};
         withQueues(key, queues -> {
             Map<Runnable, Long> waiters = queues.getOrDefault(queue, Map.of());
+            // Each waiter needs at least one element, so a long queue need not be summed.
             boolean isSurplus = !waiters.containsKey(waiter)
+                    && elements > waiters.size()
                     && elements
                             > waiters.values().stream()
                                     .mapToDouble(Long::doubleValue)

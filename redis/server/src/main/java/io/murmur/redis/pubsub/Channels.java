@@ -293,6 +293,11 @@ public final class Channels implements PubSubBackend.Listener {
         return Set.copyOf(of(kind).keySet());
     }
 
+    /** Returns the number of {@link #names}, without copying them. */
+    public int nameCount(Kind kind) {
+        return of(kind).size();
+    }
+
     /** Returns the number of local subscribers of a channel or pattern. */
     public int count(Kind kind, String name) {
         return of(kind).getOrDefault(name, Set.of()).size();

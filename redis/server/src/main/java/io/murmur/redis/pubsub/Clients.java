@@ -13,6 +13,15 @@ public interface Clients {
 
     int maxCount();
 
+    /** Returns the number of connections that {@link #list} would return. */
+    int openCount();
+
+    /** Returns the number of open connections that wait in a blocking command. */
+    int blockedCount();
+
+    /** Returns the memory of this node's client buffers, large requests and queued transactions. */
+    long bufferedBytes();
+
     /** Returns the pub/sub subscriptions. */
     Channels channels();
 

@@ -2,6 +2,7 @@ package io.murmur.redis.pubsub;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.MapMaker;
 import io.murmur.model.Key;
 import io.murmur.model.Limits;
@@ -15,21 +16,24 @@ import io.murmur.redis.session.Command;
 import io.murmur.redis.session.ResolvedCommand;
 import io.murmur.redis.session.TrackingState;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,9 +57,6 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     private static final long[] NO_READERS = {};
 
-    /** When a key has this many readers, those that have stopped tracking are pruned before another is added. */
-    private static final int READER_PRUNE_THRESHOLD = 8;
-
     private static final byte[] CHANNEL = "__redis__:invalidate".getBytes(ISO_8859_1);
 
     private final ChangeBackend tracker;
@@ -63,14 +64,17 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private final AtomicLong lastRegistrationId = new AtomicLong();
     private final Map<Long, Registration> registrations = new ConcurrentHashMap<>();
 
-    /** The registrations in {@code BCAST} mode. */
-    private final Set<Registration> broadcasts = ConcurrentHashMap.newKeySet();
+    /** The registrations in {@code BCAST} mode, by prefix. Guarded by its own monitor. */
+    private final NavigableMap<String, Set<Registration>> broadcasts = new TreeMap<>();
 
     /** The number of invalidation tasks that each event loop has not completed yet. */
     private final Map<Executor, AtomicInteger> pendingTasks = new ConcurrentHashMap<>();
 
     /** The ids of the registrations that have read each key since its last invalidation. */
-    private final Map<Key, long[]> readers = new ConcurrentHashMap<>();
+    private final Map<Key, ReaderIds> readers = new ConcurrentHashMap<>();
+
+    /** The total size of the values of {@link #readers}. */
+    private final LongAdder items = new LongAdder();
 
     /** The registration id of each script request whose reads are tracked. Compares requests by identity. */
     private final Map<CommandRequest, Long> scripts = new MapMaker().weakKeys().makeMap();
@@ -112,8 +116,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         /** Set on the listener's thread, so that notifications from before the registration do not reach it. */
         volatile boolean isActive;
 
-        /** The {@code BCAST} prefixes, which are set like {@link #isActive}. */
-        volatile List<byte[]> prefixes = List.of();
+        /** The {@code BCAST} prefixes, which are added when {@link #isActive} is set. Guarded by {@code broadcasts}. */
+        final Set<String> prefixes = new HashSet<>();
 
         Registration(long id, ClientSession session) {
             this.id = id;
@@ -155,21 +159,28 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         }
         Registration registration = register(session);
         session.tracking().start(options, this, registration.id);
-        List<byte[]> prefixes = Objects.requireNonNullElse(options.prefixes(), Set.<String>of()).stream()
-                .map(prefix -> prefix.getBytes(ISO_8859_1))
-                .toList();
-        if (!prefixes.isEmpty()) {
-            broadcasts.add(registration);
-        }
+        Set<String> prefixes = Objects.requireNonNullElse(options.prefixes(), Set.of());
         Set<String> names = new LinkedHashSet<>(List.of(session.cache().name()));
-        prefixes.forEach(prefix ->
-                names.add(session.connection().cacheOf(session.cache(), prefix).name()));
+        prefixes.forEach(prefix -> names.add(session.connection()
+                .cacheOf(session.cache(), prefix.getBytes(ISO_8859_1))
+                .name()));
         names.forEach(session.tracking()::trackCache);
         track(registration, names.iterator(), () -> {
-            registration.prefixes = prefixes;
+            addPrefixes(registration, prefixes);
             registration.isActive = true;
             session.loop().execute(callback);
         });
+    }
+
+    private void addPrefixes(Registration registration, Set<String> prefixes) {
+        synchronized (broadcasts) {
+            if (registrations.containsKey(registration.id)) {
+                registration.prefixes.addAll(prefixes);
+                prefixes.forEach(prefix -> broadcasts
+                        .computeIfAbsent(prefix, added -> new HashSet<>())
+                        .add(registration));
+            }
+        }
     }
 
     /** Returns a connection's registration, which is new unless the connection is already tracking. */
@@ -198,8 +209,14 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     @Override
     public void stop(ClientSession session) {
-        broadcasts.remove(
-                Objects.requireNonNull(registrations.remove(session.tracking().registrationId())));
+        Registration registration =
+                Objects.requireNonNull(registrations.remove(session.tracking().registrationId()));
+        synchronized (broadcasts) {
+            for (String prefix : registration.prefixes) {
+                broadcasts.computeIfPresent(
+                        prefix, (same, all) -> all.remove(registration) && all.isEmpty() ? null : all);
+            }
+        }
         if (registrations.isEmpty()) {
             hasBecomeIdle.set(true);
         }
@@ -326,18 +343,12 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private boolean addReader(Key key, long id) {
         boolean[] isFirst = {false};
         readers.compute(key, (ignored, known) -> {
-            long[] ids = known == null ? NO_READERS : known;
-            if (Arrays.stream(ids).anyMatch(readerId -> readerId == id)) {
-                return ids;
-            }
-            isFirst[0] = true;
+            ReaderIds ids = known == null ? new ReaderIds() : known;
+            int before = ids.size();
+            isFirst[0] = ids.add(id, registrations::containsKey);
+            items.add(ids.size() - before);
             readerBytes.addAndGet(known == null ? bytesOf(key) : 0);
-            long[] connected = ids.length < READER_PRUNE_THRESHOLD
-                    ? ids
-                    : Arrays.stream(ids).filter(registrations::containsKey).toArray();
-            long[] updated = Arrays.copyOf(connected, connected.length + 1);
-            updated[connected.length] = id;
-            return updated;
+            return ids;
         });
         return isFirst[0];
     }
@@ -424,7 +435,8 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     private void invalidate(List<Invalidation> invalidations) {
         for (Invalidation invalidation : invalidations) {
-            for (long id : readers.getOrDefault(invalidation.key(), NO_READERS)) {
+            ReaderIds ids = readers.get(invalidation.key());
+            for (long id : ids == null ? NO_READERS : ids.toArray()) {
                 Registration reader = registrations.get(id);
                 if (reader == null) {
                     removeReader(invalidation.key(), id);
@@ -433,10 +445,33 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
                 }
             }
         }
-        for (Registration registration : broadcasts) {
-            List<byte[]> prefixes = registration.prefixes;
-            execute(registration.session, () -> invalidatePrefixes(registration, prefixes, invalidations));
+        synchronized (broadcasts) {
+            if (!broadcasts.isEmpty()) {
+                byPrefix(invalidations).forEach((prefix, matching) -> {
+                    for (Registration registration : Objects.requireNonNull(broadcasts.get(prefix))) {
+                        execute(registration.session, () -> invalidatePrefix(registration, matching));
+                    }
+                });
+            }
         }
+    }
+
+    /** Groups invalidations by the {@code BCAST} prefixes of their keys, without visiting all prefixes. */
+    private Map<String, List<Invalidation>> byPrefix(List<Invalidation> invalidations) {
+        Map<String, List<Invalidation>> matching = new TreeMap<>();
+        for (Invalidation invalidation : invalidations) {
+            String key = new String(invalidation.key().bytes(), ISO_8859_1);
+            String prefix = broadcasts.floorKey(key);
+            while (prefix != null) {
+                if (key.startsWith(prefix)) {
+                    matching.computeIfAbsent(prefix, added -> new ArrayList<>()).add(invalidation);
+                    prefix = broadcasts.lowerKey(prefix);
+                } else {
+                    prefix = broadcasts.floorKey(Strings.commonPrefix(key, prefix));
+                }
+            }
+        }
+        return matching;
     }
 
     /** Runs an invalidation task on a connection's event loop. */
@@ -511,30 +546,23 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
         });
     }
 
-    /**
-     * Sends a {@code BCAST} connection one invalidation message per matching prefix. Runs on the connection's event
-     * loop.
-     */
-    private void invalidatePrefixes(
-            Registration registration, List<byte[]> prefixes, List<Invalidation> invalidations) {
+    /** Sends a {@code BCAST} connection the message for one of its prefixes. Runs on the connection's event loop. */
+    private void invalidatePrefix(Registration registration, List<Invalidation> invalidations) {
         ClientSession session = registration.session;
-        for (byte[] prefix : prefixes) {
-            List<Invalidation> matching = invalidations.stream()
-                    .filter(invalidation ->
-                            isPrefix(prefix, invalidation.key().bytes()) && mayReceive(session, invalidation.key()))
-                    .toList();
-            if (!matching.isEmpty()) {
-                afterReplies(registration, options -> {
-                    List<Reply> keys = matching.stream()
-                            .filter(invalidation -> !isSuppressedByNoLoop(session, options, invalidation))
-                            .<Reply>map(invalidation ->
-                                    new Reply.Bulk(invalidation.key().bytes()))
-                            .toList();
-                    if (!keys.isEmpty()) {
-                        send(session, options, new Reply.Array(keys));
-                    }
-                });
-            }
+        List<Invalidation> matching = invalidations.stream()
+                .filter(invalidation -> mayReceive(session, invalidation.key()))
+                .toList();
+        if (!matching.isEmpty()) {
+            afterReplies(registration, options -> {
+                List<Reply> keys = matching.stream()
+                        .filter(invalidation -> !isSuppressedByNoLoop(session, options, invalidation))
+                        .<Reply>map(invalidation ->
+                                new Reply.Bulk(invalidation.key().bytes()))
+                        .toList();
+                if (!keys.isEmpty()) {
+                    send(session, options, new Reply.Array(keys));
+                }
+            });
         }
     }
 
@@ -570,30 +598,27 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
     private boolean removeReader(Key key, long id) {
         boolean[] wasRegistered = {false};
         readers.computeIfPresent(key, (ignored, ids) -> {
-            long[] others = Arrays.stream(ids).filter(other -> other != id).toArray();
-            wasRegistered[0] = others.length < ids.length;
-            readerBytes.addAndGet(others.length == 0 ? -bytesOf(key) : 0);
-            return others.length == 0 ? null : others;
+            wasRegistered[0] = ids.remove(id);
+            items.add(wasRegistered[0] ? -1 : 0);
+            readerBytes.addAndGet(ids.size() == 0 ? -bytesOf(key) : 0);
+            return ids.size() == 0 ? null : ids;
         });
         return wasRegistered[0];
     }
 
     /** Removes a key from the table, and returns its readers. */
     private long[] removeKey(Key key) {
-        long[] ids = readers.remove(key);
+        ReaderIds ids = readers.remove(key);
         if (ids == null) {
             return NO_READERS;
         }
         readerBytes.addAndGet(-bytesOf(key));
-        return ids;
+        items.add(-ids.size());
+        return ids.toArray();
     }
 
     private static int bytesOf(Key key) {
         return ENTRY_BYTES + key.bytes().length;
-    }
-
-    private static boolean isPrefix(byte[] prefix, byte[] key) {
-        return key.length >= prefix.length && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
     }
 
     /**
@@ -669,16 +694,14 @@ public final class KeyTracking implements ChangeBackend.Listener, TrackingState.
 
     /** Returns the number of tracked (key, reader) pairs. */
     public long items() {
-        return readers.values().stream().mapToLong(ids -> ids.length).sum();
+        return items.sum();
     }
 
     /** Returns the number of distinct {@code BCAST} prefixes. */
     public long prefixes() {
-        return broadcasts.stream()
-                .flatMap(registration -> registration.prefixes.stream())
-                .map(prefix -> new String(prefix, ISO_8859_1))
-                .distinct()
-                .count();
+        synchronized (broadcasts) {
+            return broadcasts.size();
+        }
     }
 
     /** Returns the maximum number of tracked keys. Excess keys are invalidated as if they had changed. */

@@ -288,6 +288,7 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
             server.tracking().invalidateBeforeClose(session);
         }
         state = State.CLOSED;
+        server.stopped(this);
         auth.stop();
         session.stopTracking();
         replies.close();
@@ -614,6 +615,11 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
         if (state != State.CLOSED && channel.isActive()) {
             replies.push(message, session.protocol());
         }
+    }
+
+    @Override
+    public void setBlocked(boolean isBlocked) {
+        server.setBlocked(this, isBlocked);
     }
 
     @Override

@@ -50,6 +50,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -184,6 +185,8 @@ public final class RespServer implements Clients {
     private final PipelineBudget pipelineBudget;
     private final RejectionLog problemLog = new RejectionLog(LOG, System::nanoTime);
     private final Map<Long, RespConnection> connections = new ConcurrentHashMap<>();
+    private final Set<RespConnection> open = ConcurrentHashMap.newKeySet();
+    private final Set<RespConnection> blocked = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicLong lastId = new AtomicLong();
 
@@ -378,6 +381,7 @@ public final class RespServer implements Clients {
 
     Admission opened(RespConnection connection) {
         connections.put(connection.session().id(), connection);
+        open.add(connection);
         boolean isOverLimit = count.incrementAndGet() > maxCount();
         if (isOverLimit || isDraining) {
             statistics.recordRejectedConnection();
@@ -387,7 +391,22 @@ public final class RespServer implements Clients {
         return Admission.ACCEPTED;
     }
 
+    /** Records that a connection writes no further reply, although its socket may still be open. */
+    void stopped(RespConnection connection) {
+        open.remove(connection);
+        blocked.remove(connection);
+    }
+
+    void setBlocked(RespConnection connection, boolean isBlocked) {
+        if (isBlocked && connection.isOpen()) {
+            blocked.add(connection);
+        } else {
+            blocked.remove(connection);
+        }
+    }
+
     void closed(RespConnection connection) {
+        stopped(connection);
         if (connections.remove(connection.session().id(), connection)) {
             count.decrementAndGet();
         }
@@ -421,6 +440,21 @@ public final class RespServer implements Clients {
     /** Returns the number of connections, including those that are closing. */
     public int count() {
         return count.get();
+    }
+
+    @Override
+    public int openCount() {
+        return open.size();
+    }
+
+    @Override
+    public int blockedCount() {
+        return blocked.size();
+    }
+
+    @Override
+    public long bufferedBytes() {
+        return buffers.usedBytes() + requestBytes.reservedBytes() + transactionBudget.usedBytes();
     }
 
     @Override

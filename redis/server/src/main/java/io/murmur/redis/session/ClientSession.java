@@ -98,6 +98,9 @@ public final class ClientSession {
         /** Applies backpressure: starts no further command until the future completes. Call it on the event loop. */
         void pauseUntil(CompletableFuture<?> ready);
 
+        /** Records whether the client waits in a blocking command, for {@code INFO}. Call it on the event loop. */
+        void setBlocked(boolean isBlocked);
+
         /** Closes the connection immediately. Thread-safe. */
         void kill();
 
@@ -504,6 +507,7 @@ public final class ClientSession {
         waitedNanos += isBlocked() ? now - blockedNanos : 0;
         blockedNanos = now;
         unblockHandler = onUnblock;
+        connection.setBlocked(isBlocked());
     }
 
     /** Returns whether the client is waiting in a blocking command. */

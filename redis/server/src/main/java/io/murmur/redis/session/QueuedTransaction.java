@@ -38,6 +38,10 @@ public final class QueuedTransaction {
             this.maxBytes = maxBytes;
         }
 
+        public long usedBytes() {
+            return bytes.get();
+        }
+
         private boolean tryReserve(long addedBytes, boolean isSmall) {
             if (bytes.addAndGet(addedBytes) - maxBytes <= (isSmall ? maxBytes : 0)) {
                 return true;

@@ -29,6 +29,9 @@ public class StubConnection implements ClientSession.Connection {
     public void closeAfterReplies() {}
 
     @Override
+    public void setBlocked(boolean isBlocked) {}
+
+    @Override
     public void setUser(@Nullable User user) {}
 
     @Override

@@ -7,13 +7,11 @@ import io.murmur.redis.monitor.CommandHistogram;
 import io.murmur.redis.monitor.Statistics;
 import io.murmur.redis.monitor.Throughput;
 import io.murmur.redis.pubsub.Clients;
-import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.ClientSession;
 import io.murmur.redis.session.ServerMode;
 import io.murmur.redis.session.Subscriptions.Kind;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,7 +48,6 @@ public final class InfoReport {
     private final NodeInfo nodeInfo;
     private final Clients clients;
     private final Statistics statistics;
-    private final Collection<ClientInfo> connected;
     private final long pendingRequests;
     private final CacheInfo caches;
 
@@ -58,14 +55,12 @@ public final class InfoReport {
             ClientSession.Connection connection,
             NodeInfo nodeInfo,
             Clients clients,
-            Collection<ClientInfo> connected,
             Statistics statistics,
             long pendingRequests,
             CacheInfo caches) {
         this.connection = connection;
         this.nodeInfo = nodeInfo;
         this.clients = clients;
-        this.connected = connected;
         this.statistics = statistics;
         this.pendingRequests = pendingRequests;
         this.caches = caches;
@@ -163,18 +158,16 @@ public final class InfoReport {
         lines.put("server_time_usec", nodeInfo.clock().unixMillis() * 1000);
         lines.put("uptime_in_seconds", uptime);
         lines.put("uptime_in_days", TimeUnit.SECONDS.toDays(uptime));
-        lines.put("executable", ProcessHandle.current().info().command().orElse(""));
+        lines.put("executable", MemoryCommands.Jvm.EXECUTABLE);
         lines.put("config_file", "");
         lines.put("io_threads_active", nodeInfo.profile().shards() > 1 ? 1 : 0);
     }
 
     private void clients(Map<String, Object> lines) {
-        lines.put("connected_clients", connected.size());
+        lines.put("connected_clients", clients.openCount());
         lines.put("cluster_connections", 0);
         lines.put("maxclients", clients.maxCount());
-        lines.put(
-                "blocked_clients",
-                connected.stream().filter(ClientInfo::isBlocked).count());
+        lines.put("blocked_clients", clients.blockedCount());
         lines.put("tracking_clients", clients.tracking().clients());
         lines.put("murmur_pending_calls", pendingRequests);
     }
@@ -192,10 +185,8 @@ public final class InfoReport {
         lines.put("used_memory_peak", peak);
         lines.put("used_memory_peak_human", human(peak));
         lines.put("used_memory_dataset", nodeInfo.storedBytes());
-        if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-            lines.put("total_system_memory", system.getTotalMemorySize());
-            lines.put("total_system_memory_human", human(system.getTotalMemorySize()));
-        }
+        lines.put("total_system_memory", MemoryCommands.Jvm.SYSTEM_BYTES);
+        lines.put("total_system_memory_human", human(MemoryCommands.Jvm.SYSTEM_BYTES));
         lines.put("maxmemory", maxMemory);
         lines.put("maxmemory_human", human(maxMemory));
         lines.put("maxmemory_policy", caches.memoryConfig().policy());
@@ -239,9 +230,9 @@ public final class InfoReport {
         caches.addStats(lines);
         lines.put("murmur_memory_hits", nodeInfo.memoryHits());
         lines.put("murmur_memory_misses", nodeInfo.memoryMisses());
-        lines.put("pubsub_channels", clients.channels().names(Kind.CHANNEL).size());
-        lines.put("pubsub_patterns", clients.channels().names(Kind.PATTERN).size());
-        lines.put("pubsubshard_channels", clients.channels().names(Kind.SHARDED).size());
+        lines.put("pubsub_channels", clients.channels().nameCount(Kind.CHANNEL));
+        lines.put("pubsub_patterns", clients.channels().nameCount(Kind.PATTERN));
+        lines.put("pubsubshard_channels", clients.channels().nameCount(Kind.SHARDED));
         lines.put("tracking_total_keys", clients.tracking().keys());
         lines.put("tracking_total_items", clients.tracking().items());
         lines.put("tracking_total_prefixes", clients.tracking().prefixes());

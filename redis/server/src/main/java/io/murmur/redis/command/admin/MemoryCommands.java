@@ -1,5 +1,6 @@
 package io.murmur.redis.command.admin;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.murmur.redis.backend.NodeInfo;
 import io.murmur.redis.backend.NodeInfo.StoredKeys;
 import io.murmur.redis.command.CommandGroup;
@@ -10,10 +11,10 @@ import io.murmur.redis.pubsub.Clients;
 import io.murmur.redis.resp.CommandException;
 import io.murmur.redis.resp.CommandRequest;
 import io.murmur.redis.resp.Reply;
-import io.murmur.redis.session.ClientInfo;
 import io.murmur.redis.session.CommandCall;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
@@ -79,13 +80,27 @@ public final class MemoryCommands implements CommandGroup {
      */
     public static void warmUp() {
         peakBytes();
-        ManagementFactory.getOperatingSystemMXBean();
-        ProcessHandle.current().info();
+    }
+
+    /** Holds the properties of the process that do not change, and that are too slow to look up for each INFO. */
+    static final class Jvm {
+        static final String EXECUTABLE =
+                ProcessHandle.current().info().command().orElse("");
+        static final long SYSTEM_BYTES =
+                ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        static final List<BufferPoolMXBean> DIRECT_POOLS =
+                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .toList();
+        static final List<MemoryPoolMXBean> HEAP_POOLS = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .toList();
+
+        private Jvm() {}
     }
 
     private static long bufferBytes() {
-        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct"))
+        return Jvm.DIRECT_POOLS.stream()
                 .mapToLong(BufferPoolMXBean::getMemoryUsed)
                 .sum();
     }
@@ -93,8 +108,7 @@ public final class MemoryCommands implements CommandGroup {
     /** Returns the peak heap usage, including garbage, plus the current size of the direct buffers. */
     static long peakBytes() {
         return bufferBytes()
-                + ManagementFactory.getMemoryPoolMXBeans().stream()
-                        .filter(pool -> pool.getType() == MemoryType.HEAP)
+                + Jvm.HEAP_POOLS.stream()
                         .mapToLong(pool -> pool.getPeakUsage().getUsed())
                         .sum();
     }
@@ -102,26 +116,20 @@ public final class MemoryCommands implements CommandGroup {
     private void stats(CommandCall call) {
         String cache = call.session().cache().name();
         CommandSupport.onResult(
-                nodeInfo.keys()
-                        .thenApply(counts -> counts.getOrDefault(cache, StoredKeys.NONE))
-                        .thenCombine(clients.get().list(), (keys, lines) -> {
-                            long clientBytes = lines.stream()
-                                    .mapToLong(ClientInfo::bufferedBytes)
-                                    .sum();
-                            return stats(keys.keys(), clientBytes);
-                        }),
+                nodeInfo.keys(),
                 call,
-                call::reply);
+                counts -> call.reply(
+                        stats(counts.getOrDefault(cache, StoredKeys.NONE).keys())));
     }
 
-    private Reply stats(long keys, long clientBytes) {
+    private Reply stats(long keys) {
         MemoryUsage memory = heapAndBuffers();
         long peak = peakBytes();
         long stored = nodeInfo.storedBytes();
         return new Reply.Pairs(List.of(
                 CommandSupport.pair("peak.allocated", Reply.number(peak)),
                 CommandSupport.pair("total.allocated", Reply.number(memory.getUsed())),
-                CommandSupport.pair("clients.normal", Reply.number(clientBytes)),
+                CommandSupport.pair("clients.normal", Reply.number(clients.get().bufferedBytes())),
                 CommandSupport.pair("keys.count", Reply.number(keys)),
                 CommandSupport.pair("keys.bytes-per-key", Reply.number(keys == 0 ? 0 : stored / keys)),
                 CommandSupport.pair("dataset.bytes", Reply.number(stored)),

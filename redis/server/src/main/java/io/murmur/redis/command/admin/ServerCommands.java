@@ -114,31 +114,21 @@ public final class ServerCommands implements CommandGroup {
         CompletableFuture<Map<String, StoredKeys>> visibleKeys = slots == null || !countsKeys
                 ? keys
                 : keysBySlots.getUnchecked(slots).get(() -> nodeInfo.keys(slots));
-        CompletableFuture<CacheInfo> cacheInfo = CompletableFuture.allOf(
-                        keys, visibleKeys, usageFuture, sinceReset, sentinel)
-                .thenApply(done -> new CacheInfo(
-                        nodeInfo.caches(),
-                        session.cache(),
-                        session.user(),
-                        keys.join(),
-                        visibleKeys.join(),
-                        usageFuture.join(),
-                        sinceReset.join()));
+        CompletableFuture<Long> pending = nodeInfo.pendingRequests();
         CommandSupport.onResult(
-                nodeInfo.pendingRequests()
-                        .thenCombine(
-                                clients.get().list(),
-                                (pending, lines) -> cacheInfo.thenApply(known -> new InfoReport(
-                                        session.connection(),
-                                        nodeInfo,
-                                        clients.get(),
-                                        lines,
-                                        statistics.get(),
-                                        pending,
-                                        known)))
-                        .thenCompose(page -> page),
-                call,
-                page -> call.reply(new Reply.Verbatim(page.text(sections, sentinel.join()))));
+                CompletableFuture.allOf(keys, visibleKeys, usageFuture, sinceReset, sentinel, pending), call, done -> {
+                    CacheInfo caches = new CacheInfo(
+                            nodeInfo.caches(),
+                            session.cache(),
+                            session.user(),
+                            keys.join(),
+                            visibleKeys.join(),
+                            usageFuture.join(),
+                            sinceReset.join());
+                    InfoReport report = new InfoReport(
+                            session.connection(), nodeInfo, clients.get(), statistics.get(), pending.join(), caches);
+                    call.reply(new Reply.Verbatim(report.text(sections, sentinel.join())));
+                });
     }
 
     private void time(CommandCall call) {

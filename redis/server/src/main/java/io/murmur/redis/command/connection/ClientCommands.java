@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -214,18 +215,17 @@ public final class ClientCommands implements CommandGroup {
         if (request.size() > 4 || (request.size() == 4 && !isError && !request.is(3, "timeout"))) {
             throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
-        Clients all = clients.get();
-        CommandSupport.onResult(all.list(), call, clientInfos -> {
-            boolean isBlocked = clientInfos.stream().anyMatch(client -> client.id() == id && client.isBlocked());
-            if (isBlocked) {
-                all.forEachSession(session -> {
-                    if (session.id() == id) {
-                        session.unblock(isError);
-                    }
-                });
-            }
-            call.reply(isBlocked ? Reply.ONE : Reply.ZERO);
-        });
+        ClientSession target = clients.get().session(id);
+        if (target == null) {
+            call.reply(Reply.ZERO);
+            return;
+        }
+        Supplier<Reply> unblock = () -> {
+            boolean isBlocked = target.isBlocked() && target.connection().isOpen();
+            target.unblock(isError);
+            return isBlocked ? Reply.ONE : Reply.ZERO;
+        };
+        CommandSupport.onResult(CompletableFuture.supplyAsync(unblock, target.loop()), call, call::reply);
     }
 
     /** Closes the matching connections. The caller's connection is closed only after its reply is sent. */

@@ -50,9 +50,7 @@ public final class PubSubCommands implements CommandGroup {
         handlers.add("pubsub|numsub", call -> count(call, Kind.CHANNEL));
         handlers.add("pubsub|shardnumsub", call -> count(call, Kind.SHARDED));
         handlers.add(
-                "pubsub|numpat",
-                call -> call.reply(
-                        Reply.number(channels.get().names(Kind.PATTERN).size())));
+                "pubsub|numpat", call -> call.reply(Reply.number(channels.get().nameCount(Kind.PATTERN))));
     }
 
     private static String name(CommandRequest request, int index) {
