@@ -124,7 +124,7 @@ final class RedisLoads implements RowBenchmark.Loads {
     private final int bulkKeys;
     private final LargeValueLoads largeValues;
 
-    /** What the string keys hold. */
+    /** The current values of the string keys. */
     private enum Contents {
         NOTHING,
         RANDOM_VALUES,
