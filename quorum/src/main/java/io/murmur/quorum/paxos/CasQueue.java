@@ -206,17 +206,17 @@ final class CasQueue {
 
     /**
      * Returns whether a ballot that was prepared in advance is high enough for all operations. A put or delete needs a
-     * recent one even without an id, or it would lose to earlier plain writes and be evicted early.
+     * recent one even without an id, or it would lose to earlier plain writes and be evicted early. Any other
+     * operation may write a tombstone, which must not be old enough to be purged before all replicas have it.
      */
     boolean canUse(Version ballot) {
         long ageMillis = context.wallMillis() - ballot.wallMillis();
+        long maxAgeMillis = Math.min(
+                PreparedBallot.MAX_AGE_MILLIS, context.settings().minPurgeAge().toMillis() / 2);
         for (CasCall<?> call : waiting) {
             IdempotencyKey origin = call.origin();
             if ((origin != null && !OperationIds.canInclude(origin.version(), ballot))
-                    || ageMillis
-                            > (call.write() == null
-                                    ? PreparedBallot.MAX_AGE_MILLIS
-                                    : OperationIds.MAX_BALLOT_LAG_MILLIS)) {
+                    || ageMillis > (call.write() == null ? maxAgeMillis : OperationIds.MAX_BALLOT_LAG_MILLIS)) {
                 return false;
             }
         }

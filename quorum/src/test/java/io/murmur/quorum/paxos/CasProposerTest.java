@@ -42,6 +42,7 @@ import io.murmur.quorum.Layouts;
 import io.murmur.quorum.ShardTestBench;
 import io.murmur.quorum.call.TagEnvelope;
 import io.murmur.quorum.common.QuorumCounter;
+import io.murmur.quorum.common.QuorumSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -465,6 +466,26 @@ class CasProposerTest {
         assertThat(accept(SECOND).cell().version()).isEqualTo(ballot);
         assertThat(done(1).result()).isEqualTo("a");
         assertThat(bench.sentTo(SECOND, Prepare.class)).hasSize(1);
+    }
+
+    /** A replica that missed such a tombstone would keep the value after the others have purged it. */
+    @ParameterizedTest
+    @CsvSource({"3900, true", "4100, false"})
+    void reusesBallotOnlyWhileItsTombstoneIsFarFromBeingPurged(long ageMillis, boolean isReused) {
+        bench = new ShardTestBench(
+                        Layouts.ring(3),
+                        settings ->
+                                QuorumSettings.of(settings.caches(), ShardTestBench.SHARD, 1, Duration.ofSeconds(8)))
+                .withoutNearReplica();
+        Cell cell = live(WALL_MILLIS - 9, "a");
+        bench.storage.held.put(KEY, cell);
+        readAtomically();
+        promise(SECOND, cell);
+        bench.advance(Duration.ofMillis(ageMillis));
+
+        change((current, now) -> new UpdateFunction.Update.Remove<>(text(current)));
+
+        assertThat(bench.lastTo(SECOND, PeerRequest.class)).isInstanceOf(isReused ? Accept.class : Prepare.class);
     }
 
     @Test
