@@ -386,7 +386,7 @@ class RepairSessionTest {
     /** Returns a partition in which the node will be the only replica of single-replica caches. */
     private static int partitionWithSoleNextOwner(NodeId node) {
         return IntStream.range(0, D_JOINS.partitions())
-                .filter(some -> D_JOINS.nextOwners(some, 1).equals(List.of(node)))
+                .filter(some -> D_JOINS.nextOwners(some, D_JOINS.replication(1)).equals(List.of(node)))
                 .findFirst()
                 .orElseThrow();
     }

@@ -564,11 +564,6 @@ public final class Ring {
         return transition != null && isMoving(partition) ? transition.owners().get(partition) : List.of();
     }
 
-    /** Returns the future owners that will store the caches with a given current factor; see {@link #replication(int)}. */
-    public List<NodeId> nextOwners(int partition, int replicasOfCache) {
-        return nextOwners(partition, replication(replicasOfCache));
-    }
-
     /** Returns the future owners that will store a cache; see {@link #owners(int, int)}. */
     public List<NodeId> nextOwners(int partition, Replication replication) {
         return first(nextOwners(partition), replication.next(), nextReplicas());

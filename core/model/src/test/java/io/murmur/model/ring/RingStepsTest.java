@@ -173,7 +173,7 @@ class RingStepsTest {
     private static void assertNoQuorumWriteLost(Ring joint, int partition) {
         for (int replicas = 1; replicas <= joint.replicas(); replicas++) {
             List<NodeId> before = joint.owners(partition, replicas);
-            List<NodeId> after = joint.nextOwners(partition, replicas);
+            List<NodeId> after = joint.nextOwners(partition, joint.replication(replicas));
             assertMajorityKeepsWrites(joint, partition, before, after);
             Set<String> regions = new TreeSet<>();
             before.forEach(owner -> regions.add(region(joint, owner)));
