@@ -101,6 +101,8 @@ public final class EngineShard {
     private long lastQueueingNanos;
     private long synchronousLatencyNanos;
 
+    private long sampleStartNanos;
+
     /** Assembles the storage, quorum, cache policies, hints and repair of the shard with this index. */
     EngineShard(
             int index,
@@ -469,7 +471,7 @@ public final class EngineShard {
         private final long sinceNanos;
         private final Consumer<ClientReply> reply;
         private final boolean isSample = ++requestCount % LATENCY_SAMPLE_INTERVAL == 0;
-        private final long startNanos = isSample ? clock.monotonicNanos() : 0;
+
         private boolean isSynchronous = true;
         private boolean isCompleted;
 
@@ -477,6 +479,9 @@ public final class EngineShard {
             this.request = request;
             this.sinceNanos = sinceNanos;
             this.reply = reply;
+            if (isSample) {
+                sampleStartNanos = clock.monotonicNanos();
+            }
         }
 
         @Override
@@ -484,7 +489,7 @@ public final class EngineShard {
             Invariants.check(!isCompleted, "a client request completed twice");
             isCompleted = true;
             if (isSynchronous && isSample) {
-                synchronousLatencyNanos = clock.monotonicNanos() - startNanos;
+                synchronousLatencyNanos = clock.monotonicNanos() - sampleStartNanos;
             }
             latencies.recordRequest(
                     request, response, isSynchronous ? synchronousLatencyNanos : clock.monotonicNanos() - sinceNanos);
