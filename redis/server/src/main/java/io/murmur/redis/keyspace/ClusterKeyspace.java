@@ -197,25 +197,22 @@ public final class ClusterKeyspace implements Keyspace {
     @Override
     public void get(CommandCall call, byte[] key, Consumer<Cell.@Nullable Live> callback) {
         Key from = key(call, key);
-        dispatch(
-                call,
-                call,
-                new ClientRequest.Get(
-                        0, 0, readDeadline(call), from, call.levels().read()),
-                reply -> {
-                    switch (((ClientReply.One) reply).result()) {
-                        case ClientReply.Value value -> {
-                            Cell.Live cell = Placeholders.toNull(value.cell());
-                            if (cell == null) {
-                                notifier.missed(call, from.bytes(), false);
-                            }
-                            call.session().tracking().readVersion(from, value.seen(), value.cell());
-                            callback.accept(cell);
-                        }
-                        case ClientReply.Failed failed -> fail(call, failed.failure());
-                        default -> throw new IllegalStateException("unexpected reply to a read: " + reply);
+        ClientRequest.Get get = new ClientRequest.Get(
+                0, 0, readDeadline(call), from, call.levels().read());
+        dispatch(call, call, get, reply -> {
+            switch (((ClientReply.One) reply).result()) {
+                case ClientReply.Value value -> {
+                    Cell.Live cell = Placeholders.toNull(value.cell());
+                    if (cell == null) {
+                        notifier.missed(call, from.bytes(), false);
                     }
-                });
+                    call.session().tracking().readVersion(from, value.seen(), value.cell());
+                    callback.accept(cell);
+                }
+                case ClientReply.Failed failed -> fail(call, failed.failure());
+                default -> throw new IllegalStateException("unexpected reply to a read: " + reply);
+            }
+        });
     }
 
     /** Waits on a worker thread for a reply. A node that is shutting down may never send it. */

@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -192,8 +191,7 @@ final class StagedCall<R>
     public <T> Supplier<T> startRead(CommandCall inner, BiConsumer<CommandCall, Consumer<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         // A serial read of a locked key would wait for this transaction.
-        Consistency read =
-                Objects.requireNonNullElse(inner.levels().read(), inner.cache().readLevel());
+        Consistency read = ClusterKeyspace.readLevel(inner);
         Consistency level = read.equals(Consistency.SERIAL)
                 ? Consistency.QUORUM
                 : read.equals(Consistency.LOCAL_SERIAL) ? Consistency.LOCAL_QUORUM : read;

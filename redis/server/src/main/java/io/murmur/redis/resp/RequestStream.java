@@ -19,13 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestStream {
 
     /** Receives flow-control events and prefetch hints. */
-    public interface Listener {
-
-        /** Called when decoding can resume, because memory was granted. */
-        void onResume();
-
-        /** Called when the client stalls in the middle of a large request while other clients wait for memory. */
-        void tooSlow();
+    public interface Listener extends MemoryReservation.Listener {
 
         /** Called with the keys that the next requests will read. */
         void prefetch(List<byte[]> keys);
@@ -48,29 +42,9 @@ public final class RequestStream {
     private long backlogBytes;
 
     public RequestStream(RequestDecoder.Bounds bounds, ByteBudget budget, EventLoop loop, Listener listener) {
-        this.budgetShare = new MemoryReservation(budget, loop, new BudgetListener(listener));
+        this.budgetShare = new MemoryReservation(budget, loop, listener);
         this.decoder = new RequestDecoder(bounds, budgetShare::tryReserve);
         this.requests = new RequestQueue(decoder, listener::prefetch);
-    }
-
-    /** Resumes decoding when memory is granted.  */
-    private static final class BudgetListener implements MemoryReservation.Listener {
-
-        private final Listener listener;
-
-        BudgetListener(Listener listener) {
-            this.listener = listener;
-        }
-
-        @Override
-        public void onGranted() {
-            listener.onResume();
-        }
-
-        @Override
-        public void onReceiveTimeout() {
-            listener.tooSlow();
-        }
     }
 
     /** Sets the size limits for subsequent requests. */

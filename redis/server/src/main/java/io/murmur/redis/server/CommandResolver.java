@@ -217,8 +217,7 @@ final class CommandResolver {
                 || !server.pauseDetector().exceedsThreshold(System.nanoTime() - command.startNanos())) {
             return failed;
         }
-        String moved = routing.redirectAfterStall(
-                resolved.command().keys().of(resolved.request()).get(0));
+        String moved = routing.redirectAfterStall(resolved.keyArguments().get(0));
         return moved == null ? failed : new Reply.Failed(moved);
     }
 }

@@ -18,9 +18,9 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
 
     private final @Nullable ResolvedCommand resolved;
     private final boolean isReplyWanted;
-    private final long reservedBytes;
-    private final Runnable task;
+
     private final BiConsumer<PendingCommand, Reply> onReply;
+    private Runnable task = () -> {};
     private @Nullable Reply reply;
     private long startNanos;
     private long arrivalNanos;
@@ -51,19 +51,13 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
         this.isReplyWanted = isReplyWanted;
         this.startNanos = startNanos;
         this.arrivalNanos = startNanos;
-        this.reservedBytes = resolved == null ? 0 : resolved.request().largeArgumentBytes();
+
         this.onReply = onReply;
-        this.task = () -> {};
     }
 
     /** Creates a pipeline entry that is not a command: it runs {@code task} after all earlier replies. */
     PendingCommand(Runnable task) {
-        super(0);
-        this.resolved = null;
-        this.isReplyWanted = false;
-        this.startNanos = 0;
-        this.reservedBytes = 0;
-        this.onReply = (command, result) -> {};
+        this(null, false, 0, (command, result) -> {});
         this.task = task;
         this.reply = Reply.NO_REPLY;
     }
@@ -141,7 +135,7 @@ final class PendingCommand extends RequestTimer implements Consumer<Reply> {
 
     /** Returns the bytes that a large request reserves from the memory budget until it completes. */
     long reservedBytes() {
-        return reservedBytes;
+        return resolved == null ? 0 : resolved.request().largeArgumentBytes();
     }
 
     /** Returns the RESP-encoded size of the request in bytes, or 0 if this entry is a rejected request or a task. */

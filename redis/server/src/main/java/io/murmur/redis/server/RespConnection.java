@@ -127,13 +127,13 @@ final class RespConnection extends ChannelInboundHandlerAdapter implements Clien
     private final class RequestListener implements RequestStream.Listener {
 
         @Override
-        public void onResume() {
+        public void onGranted() {
             slowCommands.setWaitingForMemory(false);
             resume();
         }
 
         @Override
-        public void tooSlow() {
+        public void onReceiveTimeout() {
             server.logProblem(
                     host() + ": disconnected: its large request stalled while other clients waited for memory");
             channel.close();
