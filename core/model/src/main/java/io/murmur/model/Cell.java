@@ -59,9 +59,6 @@ public sealed interface Cell extends CellView {
     /** Returns this cell with the given {@link #isUnsettled} flag. */
     Cell withUnsettled(boolean flag);
 
-    /** Returns the approximate size of this cell in memory, in bytes, when its value is uncompressed. */
-    int weightBytes();
-
     /**
      * A cell that contains a value.
      *
@@ -101,11 +98,6 @@ public sealed interface Cell extends CellView {
         }
 
         @Override
-        public int weightBytes() {
-            return 96 + value.length();
-        }
-
-        @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Live that
                     && version.equals(that.version)
@@ -136,11 +128,6 @@ public sealed interface Cell extends CellView {
         /** Creates the tombstone for an ordinary deletion, as opposed to an internal rewrite. */
         public Tombstone(Version version) {
             this(version, version);
-        }
-
-        @Override
-        public int weightBytes() {
-            return 64;
         }
 
         @Override

@@ -24,6 +24,11 @@ public interface CellView {
     /** Returns the uncompressed length of the value in bytes, or -1 for a tombstone. */
     int valueLength();
 
+    /** Returns the approximate size of the cell in memory, in bytes, when its value is uncompressed. */
+    default int weightBytes() {
+        return valueLength() < 0 ? 64 : 96 + valueLength();
+    }
+
     /**
      * Returns the value's expiry time in epoch milliseconds, or {@link Long#MIN_VALUE} for a tombstone. For an
      * {@link ExpiredStub}, it is that of the cell that the stub replaced.

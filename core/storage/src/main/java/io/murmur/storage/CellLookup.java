@@ -123,7 +123,7 @@ final class CellLookup {
     }
 
     void cache(Key key, Cell newest) {
-        boolean isExcluded = excluded != null && excluded.test(key) && cached.get(key) == null;
+        boolean isExcluded = excluded != null && excluded.test(key) && cached.view(key) == null;
         if (!isExcluded && !slotMetadata.isDamaged(key.slot())) {
             cached.put(key, newest);
         }
@@ -181,8 +181,7 @@ final class CellLookup {
         if (ofRow != null) {
             return ofRow;
         }
-        Cell unflushed = memtables.get(key);
-        Version highest = unflushed == null ? Version.ZERO : unflushed.version();
+        Version highest = memtables.version(key);
         List<SsTable> candidates = tables.candidates(key, highest.timestamp());
         return candidates.isEmpty()
                 ? highest

@@ -134,23 +134,26 @@ public final class CellCodec {
         }
         if (cell == null) {
             out.writeByte(ABSENT);
-        } else if (cell instanceof Cell.Tombstone tombstone) {
-            out.writeByte(TOMBSTONE);
-            writeVersion(out, tombstone.version());
         } else if (cell instanceof Cell.Live live) {
-            if (live.value().storedCode() != 0) {
-                out.writeByte(TYPED);
-                out.writeByte(live.value().storedCode());
-            }
-            boolean expires = live.expiresAtMillis() != Cell.NEVER;
-            out.writeByte(expires ? LIVE_WITH_EXPIRY : LIVE);
-            writeVersion(out, live.version());
-            if (expires) {
-                out.writeLong(live.expiresAtMillis());
-            }
+            writeLiveHeader(out, live.version(), live.value().storedCode(), live.expiresAtMillis());
             out.writeBytes(live.value().storedBytes(), maxBytes(live.kind()));
         } else {
-            throw new IllegalStateException("unknown cell type: " + cell);
+            out.writeByte(TOMBSTONE);
+            writeVersion(out, cell.version());
+        }
+    }
+
+    /** Writes the part of a live cell that precedes the length and bytes of its value. */
+    public static void writeLiveHeader(WireWriter out, Version version, int storedCode, long expiresAtMillis) {
+        if (storedCode != 0) {
+            out.writeByte(TYPED);
+            out.writeByte(storedCode);
+        }
+        boolean expires = expiresAtMillis != Cell.NEVER;
+        out.writeByte(expires ? LIVE_WITH_EXPIRY : LIVE);
+        writeVersion(out, version);
+        if (expires) {
+            out.writeLong(expiresAtMillis);
         }
     }
 

@@ -10,6 +10,8 @@ import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -286,6 +288,17 @@ public final class PackedCells {
                 : cell(record);
     }
 
+    /** Encodes a cell like {@link CellCodec#writeStoredCell}. Copies most packed values directly from their record. */
+    public static void writeStored(WireWriter out, CellView cell) {
+        if (cell instanceof ValueView view && !view.isRewrite() && !view.isUnsettled()) {
+            byte[] packed = view.record();
+            CellCodec.writeLiveHeader(out, view.version(), kindCode(packed, state(packed)), view.originalExpiry());
+            out.writeRange(packed, keyEnd(packed), view.valueLength());
+        } else {
+            CellCodec.writeStoredCell(out, cell.toCell());
+        }
+    }
+
     /** The view of a packed value. */
     private final class ValueView implements CellView {
         private final byte[] packed;
@@ -428,7 +441,7 @@ public final class PackedCells {
     }
 
     /** Like {@link Cell#weightBytes}, but counts a compressed value at its compressed size. */
-    public static int storedWeightBytes(Cell cell) {
+    public static int storedWeightBytes(CellView cell) {
         return cell instanceof Cell.Live live
                 ? cell.weightBytes() - live.value().length() + live.value().storedBytes().length
                 : cell.weightBytes();

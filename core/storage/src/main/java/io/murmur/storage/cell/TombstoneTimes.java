@@ -2,6 +2,8 @@ package io.murmur.storage.cell;
 
 import io.murmur.cluster.PurgeBoundaries;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
+import java.util.Arrays;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -22,7 +24,7 @@ public record TombstoneTimes(long count, long oldest, short[] slots, long[] dele
      * Returns the time that a purge boundary must exceed to purge the cell ({@link PurgeBoundaries#isPurgeable}), or
      * {@link #NEVER} for a value without a TTL.
      */
-    public static long deletionTimeOf(Cell cell) {
+    public static long deletionTimeOf(CellView cell) {
         return Math.max(cell.version().wallMillis(), cell.originalExpiry());
     }
 
@@ -44,7 +46,7 @@ public record TombstoneTimes(long count, long oldest, short[] slots, long[] dele
         private long count;
         private long oldest = NEVER;
 
-        public void add(int slot, Cell cell) {
+        public void add(int slot, CellView cell) {
             long deletionTime = deletionTimeOf(cell);
             if (deletionTime == NEVER) {
                 return;
@@ -75,10 +77,7 @@ public record TombstoneTimes(long count, long oldest, short[] slots, long[] dele
 
         public TombstoneTimes build() {
             return new TombstoneTimes(
-                    count,
-                    oldest,
-                    java.util.Arrays.copyOf(slots, sampled),
-                    java.util.Arrays.copyOf(deletionTimes, sampled));
+                    count, oldest, Arrays.copyOf(slots, sampled), Arrays.copyOf(deletionTimes, sampled));
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.murmur.storage.compaction;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.storage.memtable.Memtable;
 import io.murmur.storage.memtable.Memtables;
 import io.murmur.storage.runtime.BackgroundJobs;
@@ -13,7 +12,6 @@ import io.murmur.storage.sstable.SsTableWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -143,12 +141,11 @@ public final class Flush {
                 new SsTableWriter.SizeEstimate(memtable.size(), memtable.bytes(), memtable.largestCellBytes()));
         boolean written = false;
         try {
-            for (Iterator<KeyedCell> entries = memtable.entries(); entries.hasNext(); ) {
-                KeyedCell entry = entries.next();
-                if (!clears.hides(entry)) {
-                    writer.add(entry);
+            memtable.forEach((key, cell) -> {
+                if (!clears.hides(key, cell)) {
+                    writer.add(key, cell);
                 }
-            }
+            });
             if (writer.entries() == 0) {
                 return null;
             }

@@ -1,17 +1,18 @@
 package io.murmur.storage.memtable;
 
-import com.google.common.collect.Iterators;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
 import io.murmur.model.Slots;
+import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import io.murmur.storage.cell.TombstoneTimes;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,10 +39,19 @@ public final class Memtable {
         this.index = new MemtableIndex(records);
     }
 
+    /** Merges the key's cell, if any, with another one. Does not decode a cell that is older. */
     @Nullable
-    Cell get(Key key) {
+    Cell merge(Key key, @Nullable Cell other) {
         Object record = index.get(key);
-        return record == null ? null : records.cell(record);
+        return record == null || (other != null && records.compare(record, other) < 0)
+                ? other
+                : Cell.merge(other, records.cell(record));
+    }
+
+    /** Returns the version of the key's cell, or {@link Version#ZERO} if there is none. */
+    Version version(Key key) {
+        Object record = index.get(key);
+        return record == null ? Version.ZERO : records.version(record);
     }
 
     /** Prefetches the records of these keys into the CPU cache. */
@@ -98,14 +108,19 @@ public final class Memtable {
         return minDeletionTime;
     }
 
-    /** Returns all entries in key order. */
-    public Iterator<KeyedCell> entries() {
-        Iterator<Iterator<Object>> slots = IntStream.iterate(
-                        index.nextUsed(0), slot -> slot < Slots.COUNT, slot -> index.nextUsed(slot + 1))
-                .mapToObj(slot -> index.inOrder(slot, null))
-                .iterator();
-        return Iterators.transform(
-                Iterators.concat(slots), record -> new KeyedCell(records.key(record), records.cell(record)));
+    /** Receives the entries of a memtable. A view is valid until the memtable is modified. */
+    public interface Visitor {
+        void visit(Key key, CellView cell) throws IOException;
+    }
+
+    /** Visits all entries in key order, without copying their values. */
+    public void forEach(Visitor visitor) throws IOException {
+        for (int slot = index.nextUsed(0); slot < Slots.COUNT; slot = index.nextUsed(slot + 1)) {
+            for (Iterator<Object> rest = index.inOrder(slot, null); rest.hasNext(); ) {
+                Object record = rest.next();
+                visitor.visit(records.key(record), records.view(record));
+            }
+        }
     }
 
     /**

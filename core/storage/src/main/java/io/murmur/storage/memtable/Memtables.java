@@ -1,10 +1,12 @@
 package io.murmur.storage.memtable;
 
+import com.google.common.collect.Comparators;
 import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.model.SlotSet;
+import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,16 @@ public final class Memtables {
 
     /** Returns the key's newest cell in any memtable, or null. */
     public @Nullable Cell get(Key key) {
-        return mergeWithFrozen(key, all.getLast().get(key));
+        return mergeWithFrozen(key, all.getLast().merge(key, null));
+    }
+
+    /** Returns the version of the key's newest cell, or {@link Version#ZERO} if there is none. */
+    public Version version(Key key) {
+        Version highest = Version.ZERO;
+        for (Memtable memtable : all) {
+            highest = Comparators.max(highest, memtable.version(key));
+        }
+        return highest;
     }
 
     /** Loads the records of these keys into the CPU cache before the keys are written. */
@@ -46,7 +57,7 @@ public final class Memtables {
     private @Nullable Cell mergeWithFrozen(Key key, @Nullable Cell active) {
         Cell merged = active;
         for (int index = 0; index < frozen(); index++) {
-            merged = Cell.merge(merged, all.get(index).get(key));
+            merged = all.get(index).merge(key, merged);
         }
         return merged;
     }

@@ -1,7 +1,7 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.Version;
 import io.murmur.protocol.wire.CellCodec;
@@ -36,15 +36,19 @@ public record CellSample(long strideBytes, List<Point> points) {
     public record Point(Key key, Version version, int valueBytes, long expiresAtMillis) {
 
         public static Point of(Key key, Cell cell) {
-            int valueBytes = cell instanceof Cell.Live live ? live.value().storedBytes().length : 0;
+
             long expiry = cell instanceof Cell.Live live ? live.expiresAtMillis() : Cell.NEVER;
-            return new Point(key, cell.version(), valueBytes, expiry);
+            return new Point(key, cell.version(), storedValueBytes(cell), expiry);
         }
 
         /** Returns the approximate size of the key and cell on disk. */
         public int bytes() {
             return CELL_OVERHEAD_BYTES + key.bytes().length + valueBytes;
         }
+    }
+
+    private static int storedValueBytes(CellView cell) {
+        return cell instanceof Cell.Live live ? live.value().storedBytes().length : Math.max(0, cell.valueLength());
     }
 
     /** Returns the approximate size of all cells of the SSTable. */
@@ -83,10 +87,10 @@ public record CellSample(long strideBytes, List<Point> points) {
         private long totalBytes;
         private long keyBytes;
 
-        void add(KeyedCell entry) {
-            totalBytes += Point.of(entry.key(), entry.cell()).bytes();
+        void add(Key key, CellView cell) {
+            totalBytes += CELL_OVERHEAD_BYTES + key.bytes().length + storedValueBytes(cell);
             while (strideBytes * (points.size() + 1) <= totalBytes) {
-                add(Point.of(entry.key(), entry.cell()));
+                add(Point.of(key, cell.toCell()));
                 if (points.size() == MAX_POINTS || (keyBytes > MAX_KEY_BYTES && points.size() >= 2 * MIN_POINTS)) {
                     downsample();
                 }

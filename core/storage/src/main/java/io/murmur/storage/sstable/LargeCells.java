@@ -1,6 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Limits;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
@@ -40,7 +41,7 @@ final class LargeCells {
     }
 
     /** Stores a large value as separate records, and returns the bytes of its row. Returns any other cell itself. */
-    static Object split(Cell cell, Store store) {
+    static Object split(CellView cell, Store store) {
         if (!(cell instanceof Cell.Live live) || live.value().storedBytes().length <= PART_BYTES) {
             return cell;
         }

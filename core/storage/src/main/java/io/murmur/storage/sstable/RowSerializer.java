@@ -1,9 +1,9 @@
 package io.murmur.storage.sstable;
 
-import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
-import io.murmur.protocol.wire.CellCodec;
 import io.murmur.protocol.wire.WireWriter;
+import io.murmur.storage.cell.PackedCells;
 import java.io.IOException;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
@@ -11,7 +11,7 @@ import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializerObjectArray;
 
 /**
- * Encodes each {@link Key}, {@link Cell} or byte array directly into its B-tree node, in the format of
+ * Encodes each {@link Key}, {@link CellView} or byte array directly into its B-tree node, in the format of
  * {@link Serializer#BYTE_ARRAY}. Reads them back as byte arrays. Not thread-safe.
  */
 final class RowSerializer extends GroupSerializerObjectArray<Object> {
@@ -37,7 +37,7 @@ final class RowSerializer extends GroupSerializerObjectArray<Object> {
         element.clear();
         switch (value) {
             case Key key -> SsTableKey.write(element, key);
-            case Cell cell -> CellCodec.writeStoredCell(element, cell);
+            case CellView cell -> PackedCells.writeStored(element, cell);
             default -> element.writeRaw((byte[]) value);
         }
         out.packInt(element.size());

@@ -1,6 +1,7 @@
 package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Storage.KeyedCell;
+import io.murmur.model.CellView;
 import io.murmur.model.Key;
 import io.murmur.model.RangeTombstone;
 import io.murmur.protocol.wire.CellCodec;
@@ -64,13 +65,13 @@ public record SsTableCaches(List<CacheSummary> summaries, List<KeyedCell> rangeT
             private long greatestTimestamp;
         }
 
-        void add(KeyedCell entry) {
-            Totals totals = byCache.computeIfAbsent(entry.key().cache(), cache -> new Totals());
+        void add(Key key, CellView cell) {
+            Totals totals = byCache.computeIfAbsent(key.cache(), cache -> new Totals());
             totals.entries++;
-            totals.greatestTimestamp = Timestamps.max(
-                    totals.greatestTimestamp, entry.cell().version().timestamp());
-            if (RangeTombstone.isKey(entry.key())) {
-                rangeTombstones.add(entry);
+            totals.greatestTimestamp =
+                    Timestamps.max(totals.greatestTimestamp, cell.version().timestamp());
+            if (RangeTombstone.isKey(key)) {
+                rangeTombstones.add(new KeyedCell(key, cell.toCell()));
             }
         }
 

@@ -2,7 +2,7 @@ package io.murmur.storage.sstable;
 
 import io.murmur.cluster.Disk;
 import io.murmur.cluster.Storage.KeyedCell;
-import io.murmur.model.Cell;
+import io.murmur.model.CellView;
 import io.murmur.model.Invariants;
 import io.murmur.model.Key;
 import io.murmur.storage.cell.PackedCells;
@@ -88,8 +88,11 @@ public final class SsTableWriter {
 
     /** Appends an entry. Keys must be strictly increasing. */
     public void add(KeyedCell entry) throws IOException {
-        Key key = entry.key();
-        Cell cell = entry.cell();
+        add(entry.key(), entry.cell());
+    }
+
+    /** Appends an entry whose view stays valid until the SSTable is finished. */
+    public void add(Key key, CellView cell) throws IOException {
         Invariants.check(lastKey == null || lastKey.compareTo(key) < 0, "the keys of a new SSTable are out of order");
         lastKey = key;
         int cellBytes = PackedCells.storedWeightBytes(cell);
@@ -105,8 +108,8 @@ public final class SsTableWriter {
         greatestTimestamp = Timestamps.max(greatestTimestamp, cell.version().timestamp());
         largestCellBytes = Math.max(largestCellBytes, cellBytes);
         tombstoneTimes.add(key.slot(), cell);
-        caches.add(entry);
-        sample.add(entry);
+        caches.add(key, cell);
+        sample.add(key, cell);
     }
 
     /** Returns the number of entries added. */

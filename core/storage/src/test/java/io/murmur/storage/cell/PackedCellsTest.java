@@ -14,6 +14,8 @@ import io.murmur.model.KeyKind;
 import io.murmur.model.NodeId;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
+import io.murmur.protocol.wire.CellCodec;
+import io.murmur.protocol.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -59,6 +61,12 @@ class PackedCellsTest {
             assertThat(view.valueLength()).isEqualTo(cell.valueLength());
             assertThat(view.originalExpiry()).isEqualTo(cell.originalExpiry());
             assertThat(view.toCell()).isEqualTo(cell);
+            assertThat(PackedCells.storedWeightBytes(view)).isEqualTo(PackedCells.storedWeightBytes(cell));
+            WireWriter expected = new WireWriter();
+            WireWriter actual = new WireWriter();
+            CellCodec.writeStoredCell(expected, cell);
+            PackedCells.writeStored(actual, view);
+            assertThat(actual.toByteArray()).isEqualTo(expected.toByteArray());
         }
     }
 

@@ -2,7 +2,6 @@ package io.murmur.storage.memtable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
@@ -11,6 +10,8 @@ import io.murmur.model.SlotSet;
 import io.murmur.model.TypedValue;
 import io.murmur.model.Version;
 import io.murmur.storage.cell.PackedCells;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -37,8 +38,8 @@ class MemtableTest {
         assertThat(other.write(KEY, newer, 1)).isEqualTo(newer);
         assertThat(other.write(KEY, older, 2)).isEqualTo(newer);
 
-        assertThat(table.get(KEY)).isEqualTo(newer);
-        assertThat(other.get(KEY)).isEqualTo(newer);
+        assertThat(table.merge(KEY, null)).isEqualTo(newer);
+        assertThat(other.merge(KEY, older)).isEqualTo(newer);
         assertThat(table.size()).isEqualTo(1);
         assertThat(table.bytes() - other.bytes()).as("the reused record").isEqualTo(990);
         assertThat(table.largestCellBytes()).isEqualTo(older.weightBytes());
@@ -48,21 +49,21 @@ class MemtableTest {
     /** All keys share one slot, so they are sorted in batches. Keys come in pairs with equal hashes. */
     @ParameterizedTest
     @ValueSource(ints = {1, MemtableIndex.MAX_UNSORTED, MemtableIndex.MAX_UNSORTED + 1, 1000})
-    void findsAndOrdersCellsForAnySlotSize(int keys) {
+    void findsAndOrdersCellsForAnySlotSize(int keys) throws IOException {
         Random random = new Random(keys);
         NavigableMap<Key, Cell> expected = new TreeMap<>();
         for (int timestamp = 1; timestamp <= 8 * keys; timestamp++) {
             int number = random.nextInt(keys);
             Key key = Key.of(number % 4 < 2 ? "one" : "other", "{tag}" + number / 4 + (number % 2 == 0 ? "Aa" : "BB"));
             Cell cell = live(timestamp, random.nextInt(4) == 0 ? 3_000 : random.nextInt(100));
-            assertThat(table.get(key)).isEqualTo(expected.put(key, cell));
+            assertThat(table.merge(key, null)).isEqualTo(expected.put(key, cell));
             table.write(key, cell, 1);
         }
 
         assertThat(table.size()).isEqualTo(expected.size());
-        assertThat(ImmutableList.copyOf(table.entries()))
-                .map(entry -> Map.entry(entry.key(), entry.cell()))
-                .containsExactlyElementsOf(expected.entrySet());
+        List<Map.Entry<Key, Cell>> visited = new ArrayList<>();
+        table.forEach((key, cell) -> visited.add(Map.entry(key, cell.toCell())));
+        assertThat(visited).containsExactlyElementsOf(expected.entrySet());
         for (Key after : expected.keySet()) {
             assertThat(table.mergeWith(List.of(), SlotSet.range(after.slot(), after.slot()), after, 3))
                     .map(entry -> Map.entry(entry.key(), entry.cell()))

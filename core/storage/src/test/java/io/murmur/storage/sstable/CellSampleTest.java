@@ -3,7 +3,6 @@ package io.murmur.storage.sstable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
-import io.murmur.cluster.Storage.KeyedCell;
 import io.murmur.model.Cell;
 import io.murmur.model.Key;
 import io.murmur.model.TypedValue;
@@ -47,7 +46,6 @@ class CellSampleTest {
     }
 
     private void add(String key, int valueBytes) {
-        builder.add(new KeyedCell(
-                Key.of("cache", key), new Cell.Live(Version.before(5), 9, TypedValue.string(new byte[valueBytes]))));
+        builder.add(Key.of("cache", key), new Cell.Live(Version.before(5), 9, TypedValue.string(new byte[valueBytes])));
     }
 }
