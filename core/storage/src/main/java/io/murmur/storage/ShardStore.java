@@ -232,18 +232,29 @@ final class ShardStore implements Storage {
         }
         Cell cell = cells.cached(key);
         if (cell == null) {
-            ReadOutcome.Found stored = cells.findInMemtables(key);
-            return stored != null && visibleOutcome(key, stored) instanceof ReadOutcome.Found found ? found : null;
+            return readFromMemtables(key);
         }
         counters.increment(StoreCounter.ROW_CACHE_HITS);
         return visibility.found(key, cell);
     }
 
+    private ReadOutcome.@Nullable Found readFromMemtables(Key key) {
+        ReadOutcome.Found stored = cells.findInMemtables(key);
+        return stored != null && visibleOutcome(key, stored) instanceof ReadOutcome.Found found ? found : null;
+    }
+
     @Override
     public @Nullable CellView peek(Key key) {
         threads.checkOnShard(index);
-        CellView cell = hasPendingWrite(key) ? null : cells.cachedView(key);
-        if (cell == null || visibility.isHidden(key, cell)) {
+        if (hasPendingWrite(key)) {
+            return null;
+        }
+        CellView cell = cells.cachedView(key);
+        if (cell == null) {
+            ReadOutcome.Found found = readFromMemtables(key);
+            return found == null ? null : found.cell();
+        }
+        if (visibility.isHidden(key, cell)) {
             return null;
         }
         counters.increment(StoreCounter.ROW_CACHE_HITS);
@@ -289,11 +300,7 @@ final class ShardStore implements Storage {
         if (slotMetadata.isDamaged(key.slot())) {
             return new ReadOutcome.Refused(StorageFault.DAMAGED, slotMetadata.damageMessage(key.slot()));
         }
-        return switch (outcome) {
-            case ReadOutcome.Refused refused -> refused;
-            case ReadOutcome.Found found ->
-                found.cell() == null ? visibility.absent(key) : visibility.found(key, found.cell());
-        };
+        return outcome instanceof ReadOutcome.Found found ? visibility.found(key, found.cell()) : outcome;
     }
 
     // ---- writes
@@ -419,7 +426,7 @@ final class ShardStore implements Storage {
 
     /** Applies a batch that the commit log has stored, or rejects its writes if logging failed. */
     void onBatchDone(LogBatch batch) {
-        log.onBatchDone(batch, () -> apply(batch));
+        log.onBatchDone(batch, () -> cells.forEachPrefetched(batch.writes(), write -> apply(batch, write)));
         if (memtables.activeBytes() >= settings.memtableBytes()) {
             memtables.freeze();
         }
@@ -427,24 +434,17 @@ final class ShardStore implements Storage {
         updateOldestNeeded();
     }
 
-    private void apply(LogBatch batch) {
-        cells.forEachPrefetched(batch.writes(), waiting -> {
-            StorageFault fault = batch.faultOf(waiting);
-            if (fault == null) {
-                apply(waiting, batch.segment());
-            } else {
-                reject(waiting.callback(), fault, batch.faultDetail());
-            }
-        });
-    }
-
-    private void apply(LogBatch.QueuedWrite write, long segment) {
+    private void apply(LogBatch batch, LogBatch.QueuedWrite write) {
+        StorageFault fault = batch.faultOf(write);
+        if (fault != null) {
+            reject(write.callback(), fault, batch.faultDetail());
+            return;
+        }
         Key key = write.key();
         CellView cached = cells.cachedView(key);
         if (Invariants.EXPENSIVE && cached != null) {
-            Cell unflushed = memtables.get(key);
             Invariants.check(
-                    unflushed == null || !unflushed.version().isAfter(cached.version()),
+                    !memtables.version(key).isAfter(cached.version()),
                     "the row cache has a stale cell of %s, with version %s",
                     key,
                     cached.version());
@@ -454,7 +454,7 @@ final class ShardStore implements Storage {
             return;
         }
         CellView previous = cached == null && observer != null ? memtables.get(key) : cached;
-        Cell merged = memtables.write(key, write.cell(), segment);
+        Cell merged = memtables.write(key, write.cell(), batch.segment());
         if (RangeTombstone.isKey(key) && clears.add(key, merged)) {
             onCleared(key, RangeTombstone.isEviction(key, merged.version()));
         }

@@ -24,8 +24,8 @@ final class Visibility {
         this.clears = clears;
     }
 
-    ReadOutcome.Found found(Key key, Cell newest) {
-        return isHidden(key, newest) ? absent(key) : new ReadOutcome.Found(newest);
+    ReadOutcome.Found found(Key key, @Nullable Cell newest) {
+        return newest == null || isHidden(key, newest) ? absent(key) : new ReadOutcome.Found(newest);
     }
 
     /**
@@ -33,7 +33,7 @@ final class Visibility {
      * other replicas, until the purge boundary shows that all replicas know of the clear. An eviction's tombstone is
      * always returned, because its version may have been older than the boundary from the start.
      */
-    ReadOutcome.Found absent(Key key) {
+    private ReadOutcome.Found absent(Key key) {
         ReadOutcome.Found cleared = clears.of(key);
         return cleared.cell() == null
                         || (!cleared.cell().version().isSynthetic()

@@ -306,12 +306,7 @@ public final class FileDisk implements Disk, AutoCloseable {
         }
     }
 
-    private static final class FileSource implements Source {
-        private final FileChannel channel;
-
-        FileSource(FileChannel channel) {
-            this.channel = channel;
-        }
+    private record FileSource(FileChannel channel) implements Source {
 
         @Override
         public int read(long position, ByteBuffer into) throws IOException {
