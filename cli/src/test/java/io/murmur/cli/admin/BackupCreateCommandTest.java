@@ -122,8 +122,8 @@ class BackupCreateCommandTest {
                 requests.contains("a snapshots")
                         ? laterRing
                         : needsAAndC
-                                ? "{'clusterVersion': 5, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
-                                : "{'clusterVersion': 5, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
+                                ? "{'clusterVersion': 7, 'owners': [['a', 'b', 'c'], ['a', 'c', 'd']]}"
+                                : "{'clusterVersion': 7, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
             case "snapshots", "renew" ->
                 "{'id': '1', 'nodeId': '" + nodeIds.getOrDefault(name, "") + "', 'files': [" + file("1.mapdb") + ", "
                         + file("1.facts") + "]}";
@@ -245,7 +245,7 @@ class BackupCreateCommandTest {
     @Test
     void slowSnapshotsSucceedIfRingIsUnchanged() throws IOException {
         cleanupDelay = Duration.ZERO;
-        laterRing = "{'clusterVersion': 5, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
+        laterRing = "{'clusterVersion': 7, 'epoch': 1, 'owners': [['a', 'b', 'c']]}";
 
         assertThat(create()).as(out.toString()).isZero();
     }
@@ -262,7 +262,7 @@ class BackupCreateCommandTest {
     void anotherClusterNeitherAddsNorRemovesAnything() throws IOException {
         assertThat(create()).as(out.toString()).isZero();
         List<String> names = new BackupRepository(folder).names();
-        laterRing = "{'cluster': 'other', 'clusterVersion': 5, 'owners': [['a', 'b', 'c']]}";
+        laterRing = "{'cluster': 'other', 'clusterVersion': 7, 'owners': [['a', 'b', 'c']]}";
         String http = "--http=" + address("a");
 
         assertThat(run(new BackupCreateCommand(), folder.toString(), http, "--token=any", "--keep=1"))
